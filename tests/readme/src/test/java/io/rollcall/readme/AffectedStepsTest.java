@@ -1,6 +1,8 @@
 package io.rollcall.readme;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.nio.file.StandardOpenOption.APPEND;
+import static java.nio.file.StandardOpenOption.CREATE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rollcall.testing.process.SourceFiles;
@@ -9,8 +11,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -24,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 class AffectedStepsTest {
     private static final Path ROOT = Path.of("../..");
     private static final String MAPPING = ".ci/affected-steps";
+    private static final Pattern PAGE = Pattern.compile("(?<=\"\\.\\./\\.\\./)docs/[^\"]+");
     /** No slow suite tests these modules. {@code .ci/run} has all their tests. */
     private static final List<String> MODULES_WITHOUT_STEP = List.of("loadbalancer/wasm", "mock-registry/junit");
 
@@ -75,6 +81,25 @@ class AffectedStepsTest {
     }
 
     @Test
+    void pageThatSlowSuiteReadsSelectsStepOfThatSuite() throws Exception {
+        Map<String, Path> suitesByPage = new TreeMap<>();
+        for (Path source : SourceFiles.findIn(ROOT, ".*Test\\.java")) {
+            String code = Files.readString(source);
+            if (code.lines().anyMatch("@Tag(\"slow\")"::equals)) {
+                PAGE.matcher(code).results().forEach(page -> suitesByPage.put(page.group(), source));
+            }
+        }
+
+        assertThat(suitesByPage).isNotEmpty();
+        for (String page : suitesByPage.keySet()) {
+            String suite = ROOT.relativize(suitesByPage.get(page)).toString();
+            assertThat(stepsAfterAdding(page))
+                    .as("%s needs a line in %s, with the step that runs %s", page, MAPPING, suite)
+                    .containsAnyElementsOf(stepsAfterAdding(suite));
+        }
+    }
+
+    @Test
     void mappingNamesExactlyTheExistingSteps() throws Exception {
         List<String> steps = run("bash", ".ci/nightly", "--list").stream()
                 .skip(1)
@@ -122,6 +147,23 @@ class AffectedStepsTest {
         assertThat(result.lines()).endsWith("RANGE: unknown...HEAD (expected: a Git range, such as main...HEAD)");
     }
 
+    /** Without the message, a forgotten commit would look like a change that needs no step. */
+    @Test
+    void reportsRangeWithoutChanges() throws Exception {
+        assertThat(run("bash", ".ci/nightly", "--affected", "HEAD...HEAD"))
+                .singleElement()
+                .asString()
+                .startsWith("No file changed in HEAD...HEAD. Next: commit your changes");
+    }
+
+    @Test
+    void rejectsRangeGivenAsTwoArguments() throws Exception {
+        Result result = execute("bash", ".ci/nightly", "--affected", "HEAD", "main");
+
+        assertThat(result.exitCode()).isEqualTo(2);
+        assertThat(result.lines()).containsExactly("RANGE: HEAD main (expected: a Git range, such as main...HEAD)");
+    }
+
     /** Returns the words of each line: a pattern, and then its steps. */
     private static List<List<String>> readMapping() throws IOException {
         return Files.readAllLines(ROOT.resolve(MAPPING)).stream()
@@ -133,7 +175,7 @@ class AffectedStepsTest {
     private List<String> stepsAfterAdding(String... files) throws Exception {
         for (String file : files) {
             Files.createDirectories(repository.resolve(file).getParent());
-            Files.writeString(repository.resolve(file), file);
+            Files.writeString(repository.resolve(file), file, CREATE, APPEND);
         }
         commit();
         return run("bash", ".ci/nightly", "--affected", "HEAD^..HEAD");
