@@ -85,6 +85,7 @@ class PolicyValuesTest {
     @Test
     void equalsComparesEveryField() {
         assertThat(fullPolicy().build().toString())
+                .as("each option must be in ServicePolicy.values(), and be set in PolicyValuesTest.fullPolicy()")
                 .contains(Stream.of(ServicePolicy.class.getDeclaredFields())
                         .filter(field -> !Modifier.isStatic(field.getModifiers()))
                         .filter(field -> !field.getName().matches("requiredComparisons|allowedInstances"))
