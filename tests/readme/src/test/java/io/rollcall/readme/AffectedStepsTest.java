@@ -144,7 +144,8 @@ class AffectedStepsTest {
         Result result = execute("bash", ".ci/nightly", "--affected", "unknown...HEAD");
 
         assertThat(result.exitCode()).isEqualTo(2);
-        assertThat(result.lines()).endsWith("RANGE: unknown...HEAD (expected: a Git range, such as main...HEAD)");
+        assertThat(result.lines())
+                .endsWith("RANGE: unknown...HEAD (expected: a Git range, such as origin/main...HEAD)");
     }
 
     /** Without the message, a forgotten commit would look like a change that needs no step. */
@@ -161,7 +162,8 @@ class AffectedStepsTest {
         Result result = execute("bash", ".ci/nightly", "--affected", "HEAD", "main");
 
         assertThat(result.exitCode()).isEqualTo(2);
-        assertThat(result.lines()).containsExactly("RANGE: HEAD main (expected: a Git range, such as main...HEAD)");
+        assertThat(result.lines())
+                .containsExactly("RANGE: HEAD main (expected: a Git range, such as origin/main...HEAD)");
     }
 
     /** Returns the words of each line: a pattern, and then its steps. */
