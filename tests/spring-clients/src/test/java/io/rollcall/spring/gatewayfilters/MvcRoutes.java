@@ -287,7 +287,11 @@ class MvcRoutes implements RouteTable {
         return route(path).route(path(path), http()).filter(filter).build();
     }
 
-    /** Uses the JDK's client, except that only a setting for the whole JVM would let that client send a Host header. */
+    /**
+     * Uses the JDK's client, with two exceptions. Only a setting for the whole JVM would let that client send a Host
+     * header. With either balancer, that client also fails a few of the requests with an empty streamed body, such as a
+     * GET behind {@link HandwrittenWrapper} (findings/jdk-client-fails-empty-streamed-body.sh).
+     */
     @Bean
     @Primary
     ClientHttpRequestFactory clientOfCase() {
@@ -296,22 +300,27 @@ class MvcRoutes implements RouteTable {
         JdkClientHttpRequestFactory defaultClient = new JdkClientHttpRequestFactory(jdkClient);
         JdkClientHttpRequestFactory timedClient = new JdkClientHttpRequestFactory(jdkClient);
         timedClient.setReadTimeout(Situation.SHORT_TIMEOUT);
+        ClientHttpRequestFactory apacheClient = new HttpComponentsClientHttpRequestFactory(HttpClients.custom()
+                .disableAutomaticRetries()
+                .disableCookieManagement()
+                .build());
         Map<String, ClientHttpRequestFactory> clientsByKeyword = Map.of(
                 Situation.FIRST_HANGS.name(),
                 timedClient,
                 "buffering",
                 new BufferingClientHttpRequestFactory(defaultClient),
                 "HostHeader",
-                new HttpComponentsClientHttpRequestFactory(HttpClients.custom()
-                        .disableAutomaticRetries()
-                        .disableCookieManagement()
-                        .build()));
-        return (url, method) -> clientsByKeyword.keySet().stream()
-                .filter(url.toString()::contains)
-                .findAny()
-                .map(clientsByKeyword::get)
-                .orElse(defaultClient)
-                .createRequest(url, method);
+                apacheClient);
+        return (url, method) -> {
+            boolean streamsEmptyBody =
+                    method == HttpMethod.GET && url.toString().contains("newstream");
+            return clientsByKeyword.keySet().stream()
+                    .filter(url.toString()::contains)
+                    .findAny()
+                    .map(clientsByKeyword::get)
+                    .orElse(streamsEmptyBody ? apacheClient : defaultClient)
+                    .createRequest(url, method);
+        };
     }
 
     @RequestMapping("/controller")
