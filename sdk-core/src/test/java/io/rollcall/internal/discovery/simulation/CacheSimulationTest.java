@@ -31,7 +31,8 @@ class CacheSimulationTest {
     @ParameterizedTest(name = "{1}")
     @CsvSource({
         "405402044867, a restarted node still lacks an instance that a peer has listed",
-        "405402072464, the registry lists other instances than the stored list"
+        "405402072464, the registry lists other instances than the stored list",
+        "405402084917, a restarted node is empty and then slow for longer than the retention period"
     })
     void keepsPromisesWithSeedThatOnceFailed(long seed, String scenario) {
         runSeeds(LongStream.of(seed));
