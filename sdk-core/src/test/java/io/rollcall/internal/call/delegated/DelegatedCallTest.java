@@ -316,7 +316,7 @@ class DelegatedCallTest extends DelegatedCallFixture {
         assertThat(observer.callOutcomes()).hasSize(2).last().isEqualTo("failed CancellationException");
 
         balancer.update(List.of());
-        assertThatThrownBy(call()::startFirstAttempt).isInstanceOf(ServiceCallException.class);
+        assertThatThrownBy(() -> call().execute(attempt -> "ok")).isInstanceOf(ServiceCallException.class);
         assertThat(observer.callOutcomes()).hasSize(3).last().isEqualTo("failed ServiceCallException");
     }
 
