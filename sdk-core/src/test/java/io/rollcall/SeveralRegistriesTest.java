@@ -13,6 +13,7 @@ import io.rollcall.metrics.RollcallMetrics;
 import io.rollcall.mock.MockRegistry;
 import io.rollcall.mock.instance.RegistrationRequest;
 import io.rollcall.mock.net.TcpProxy;
+import io.rollcall.mock.request.Operation;
 import io.rollcall.model.InstanceStatus;
 import io.rollcall.model.ServiceInstance;
 import io.rollcall.registration.Registration;
@@ -30,6 +31,8 @@ import okhttp3.Request;
 import okhttp3.Response;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Uses two registries over real sockets. If one registry fails, clients of the other must be unaffected. */
 class SeveralRegistriesTest {
@@ -155,6 +158,104 @@ class SeveralRegistriesTest {
 
             oldRegistryProxy.heal();
             await().until(() -> oldRegistry.instances("user-service").size() == 1);
+        }
+    }
+
+    /**
+     * The old registry is the main one, unless a static list is. Each role says how the process uses the new registry.
+     */
+    @ParameterizedTest
+    @CsvSource({
+        "written, old, false",
+        "written, new, true",
+        "read, old, true",
+        "read, new, true",
+        "read without credentials, old, true",
+        "fallback, old, true",
+        "beside a static list, old, true",
+        "beside a static list, new, true"
+    })
+    void onlyRegistriesThatProcessReadsDecideState(String role, String rejectingRegistry, boolean isUp)
+            throws IOException {
+        MockRegistry acceptingRegistry = rejectingRegistry.equals("old") ? newRegistry : oldRegistry;
+        (acceptingRegistry == newRegistry ? oldRegistry : newRegistry)
+                .faults()
+                .on(Operation.REGISTER)
+                .respond(403)
+                .untilCleared();
+        SimpleMeterRegistry meters = new SimpleMeterRegistry();
+        try (Rollcall rollcall = builderWithRole(role)
+                .drainDelay(Duration.ZERO)
+                .probes(0)
+                .listener(RollcallMetrics.of(meters))
+                .build()) {
+            Registration registration = rollcall.register(instance.instance().build());
+            if (isUp) {
+                registration.awaitUp(AWAIT_TIMEOUT);
+            } else {
+                // The first heartbeat shows that the SDK has handled the accepted registration.
+                await().until(() -> registration.lastError() != null && hasHeartbeat(acceptingRegistry));
+            }
+
+            assertThat(registration.state()).isEqualTo(isUp ? State.REGISTERED : State.REGISTERING);
+            assertThat(registration.isUp()).isEqualTo(isUp);
+            assertThat(registration.whenUp().toCompletableFuture().isDone()).isEqualTo(isUp);
+            assertThat(meters.get("rollcall.registration.registered").gauge().value())
+                    .isEqualTo(isUp ? 1 : 0);
+            assertThat(fetchReadiness(rollcall)).isEqualTo(isUp ? 200 : 503);
+        }
+        assertThat(acceptingRegistry.instances()).isEmpty();
+    }
+
+    private RollcallBuilder builderWithRole(String role) {
+        String oldUrl = oldRegistry.uri().toString();
+        String newUrl = newRegistry.uri().toString();
+        RollcallBuilder builder = LongTimeouts.builder().heartbeatInterval(Duration.ofMillis(100));
+        return switch (role) {
+            case "written" -> builder.registry(oldUrl).alsoRegisterIn(newUrl);
+            case "read" -> builder.registry(oldUrl).alsoRegisterIn(newUrl).alsoDiscoverFrom(newUrl);
+            case "read without credentials" ->
+                builder.registry(oldUrl)
+                        .alsoRegisterIn(newUrl.replace("//", "//ann:s3cret@"))
+                        .alsoDiscoverFrom(newUrl);
+            case "fallback" -> builder.registry(oldUrl).fallbackRegistry(newUrl);
+            default ->
+                builder.registry("static:order-service=10.0.0.1:8080")
+                        .alsoRegisterIn(oldUrl)
+                        .alsoRegisterIn(newUrl);
+        };
+    }
+
+    private static boolean hasHeartbeat(MockRegistry registry) {
+        return registry.requests().stream().anyMatch(entry -> entry.request().operation() == Operation.HEARTBEAT);
+    }
+
+    private static int fetchReadiness(Rollcall rollcall) throws IOException {
+        Request request = new Request.Builder()
+                .url("http://127.0.0.1:" + rollcall.probeAddress().getPort() + "/healthz/ready")
+                .build();
+        try (Response response = rollcall.httpClient().newCall(request).execute()) {
+            return response.code();
+        }
+    }
+
+    @Test
+    void isLostIfSupersededInRegistryThatProcessReads() {
+        try (Rollcall rollcall =
+                        builderWithRole("written").drainDelay(Duration.ZERO).build();
+                Rollcall successor = LongTimeouts.builder(oldRegistry.uri())
+                        .drainDelay(Duration.ZERO)
+                        .build()) {
+            Registration registration = rollcall.register(instance.instance().build());
+            registration.awaitUp(AWAIT_TIMEOUT);
+            await().until(() -> hasHeartbeat(newRegistry));
+
+            successor.register(instance.instance().build());
+
+            await().until(() -> registration.state() == State.LOST);
+            assertThat(registration.isUp()).isFalse();
+            registration.close();
+            assertThat(newRegistry.instances()).isEmpty();
         }
     }
 
