@@ -11,6 +11,9 @@ import io.rollcall.DiscoveredService;
 import io.rollcall.Rollcall;
 import io.rollcall.loadbalancer.LoadBalancer;
 import io.rollcall.loadbalancer.Selection;
+import io.rollcall.loadbalancer.policy.ServicePolicy;
+import io.rollcall.loadbalancer.route.Route;
+import io.rollcall.loadbalancer.route.Subset;
 import io.rollcall.model.RequestContext;
 import io.rollcall.model.ServiceInstance;
 import io.rollcall.spring.autoconfigure.RollcallAutoConfiguration;
@@ -48,6 +51,27 @@ class BalancingGuidesTest {
 
                 assertThat(selection.instance().version()).isEqualTo("1.4.0");
                 assertThat(selection.next()).isEmpty();
+            }
+        });
+    }
+
+    @Test
+    void checkOfRollbackFailsWithoutRollback() throws IOException {
+        String page = Files.readString(Path.of("../../docs/guides/routing.md"));
+        String stage = page.split("`explain\\(\\)` shows `")[1].split("`")[0];
+        Route split = Route.split().add(10, Subset.version("2.x")).add(90, Subset.version("1.x"));
+
+        createRunner("routing.md", "### Roll back").run(context -> {
+            DiscoveredService users = context.getBean(Rollcall.class).service("user-service");
+            assertThat(users.explain().toString()).contains(stage);
+            assertThat(users.explain().toJson()).contains(stage);
+
+            for (Route route : List.of(split, split.strict(), Route.to(Subset.version("1.x")))) {
+                users.setPolicy(ServicePolicy.builder().route(route).build());
+                for (int i = 0; i < 100; i++) {
+                    users.choose();
+                    assertThat(users.explain().toString()).doesNotContain(stage);
+                }
             }
         });
     }
