@@ -19,10 +19,14 @@ import org.springframework.core.io.ByteArrayResource;
 public final class Guides {
     private Guides() {}
 
+    public static String text(String page) throws IOException {
+        return Files.readString(findDirectory().resolve(page));
+    }
+
     /** Returns the first snippet in {@code language} below a heading. */
     public static String snippet(String page, String heading, String language) throws IOException {
         Matcher matcher = Pattern.compile("(?s)# " + Pattern.quote(heading) + "\\R.*?```" + language + "\\R(.*?)```")
-                .matcher(Files.readString(findDirectory().resolve(page)));
+                .matcher(text(page));
         assertThat(matcher.find()).as("%s below \"%s\"", language, heading).isTrue();
         return matcher.group(1);
     }

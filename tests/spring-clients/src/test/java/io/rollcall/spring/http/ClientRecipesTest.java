@@ -99,7 +99,7 @@ class ClientRecipesTest {
 
     record User(String firstName) {}
 
-    /** Sets up Brave by hand, because Spring Boot's tracing module would also trace the other tests' applications. */
+    /** Sets up Brave by hand. */
     @EnableAutoConfiguration
     static class TracedApplication {
         @Bean

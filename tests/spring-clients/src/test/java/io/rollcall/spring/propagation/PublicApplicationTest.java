@@ -4,6 +4,8 @@ import static io.rollcall.spring.GatewayType.get;
 import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import brave.context.slf4j.MDCScopeDecorator;
+import brave.propagation.CurrentTraceContext;
 import com.sun.net.httpserver.HttpExchange;
 import io.github.resilience4j.circuitbreaker.CircuitBreaker;
 import io.github.resilience4j.circuitbreaker.CircuitBreakerConfig;
@@ -32,7 +34,9 @@ import okhttp3.Response;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.slf4j.MDC;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnWebApplication;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.cloud.gateway.filter.GlobalFilter;
@@ -59,6 +63,11 @@ class PublicApplicationTest {
     private static final Map<String, String> STANDARD_HEADERS =
             Map.of(RollcallHeaders.IDEMPOTENCY_KEY, "1", "Accept", "text/event-stream", "Upgrade", "websocket");
     private static final Pattern REMOVAL_FILTER = Pattern.compile("RemoveRequestHeader=\\S+");
+
+    /** These settings override the guide's, as those of a config server do. */
+    private static final String[] SHARED_SETTINGS = {
+        "--rollcall.lanes.header=x-lane", "--rollcall.propagation.headers=x-canary", "--rollcall.server.shed-load=true"
+    };
 
     private final MockRegistry registry = Fleet.registry();
     private final Fleet catalog = Fleet.start(registry, "catalog", "1.0.0");
@@ -124,6 +133,31 @@ class PublicApplicationTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"WEBFLUX, brave", "WEBFLUX, opentelemetry", "WEBMVC, brave", "WEBMVC, opentelemetry"})
+    void documentedBlockKeepsTraceIdsInLogButDropsVisitorsBaggage(GatewayType type, String tracer) throws IOException {
+        String traceId = "1".repeat(32);
+        Map<String, String> headers =
+                Map.of("traceparent", "00-" + traceId + "-" + "2".repeat(16) + "-01", "baggage", "x-lane=pr-1");
+        SpringApplicationBuilder builder = createGateway(
+                        type, Guides.snippet("security.md", "Public applications", "yaml"))
+                .properties("test.tracer=" + tracer, "spring.reactor.context-propagation=auto");
+        if (tracer.equals("brave") && Guides.text("security.md").contains("`MDCScopeDecorator.get()`")) {
+            builder.sources(TraceIdsInLog.class);
+        }
+        try (ConfigurableApplicationContext gateway = builder.run(SHARED_SETTINGS)) {
+            assertThat(get(gateway, "/products", headers)).isEqualTo("u-1");
+
+            assertThat(gateway.getBean(TokenCheck.class).loggedTraceId).isEqualTo(traceId);
+        }
+
+        assertThat(List.of(auth, catalog)).allSatisfy(service -> {
+            var receivedHeaders = service.instance(1).requests().get(0).getRequestHeaders();
+            assertThat(receivedHeaders.getFirst("traceparent")).contains(traceId);
+            assertThat(receivedHeaders.getFirst("baggage")).isNull();
+        });
+    }
+
+    @ParameterizedTest
     @EnumSource
     void ownCallsOfStagingGatewayFollowLane(GatewayType type) throws IOException {
         try (ConfigurableApplicationContext gateway = startGateway(type, "")) {
@@ -133,8 +167,11 @@ class PublicApplicationTest {
         assertThat(authPreview.requests()).hasSize(1);
     }
 
-    /** Starts a gateway whose shared settings override {@code yaml}, as those of a config server do. */
     private ConfigurableApplicationContext startGateway(GatewayType type, String yaml) {
+        return createGateway(type, yaml).run(SHARED_SETTINGS);
+    }
+
+    private SpringApplicationBuilder createGateway(GatewayType type, String yaml) {
         addToLane("catalog", preview);
         addToLane("auth", authPreview);
         // The MVC gateway has no default filters, so each of its routes lists them.
@@ -147,11 +184,7 @@ class PublicApplicationTest {
                 .initializers(Guides.addYaml(yaml))
                 .properties(type.route(0, "/products", "lb://catalog", filters));
         filters.add("SetRequestHeader=x-lane, pr-1");
-        return builder.properties(type.route(1, "/testers", "lb://catalog", filters))
-                .run(
-                        "--rollcall.lanes.header=x-lane",
-                        "--rollcall.propagation.headers=x-canary",
-                        "--rollcall.server.shed-load=true");
+        return builder.properties(type.route(1, "/testers", "lb://catalog", filters));
     }
 
     private void addToLane(String service, HttpInstance server) {
@@ -173,12 +206,17 @@ class PublicApplicationTest {
 
     /** Makes a gateway call the service {@code auth} before it forwards a request. */
     static class TokenCheck {
+        /** The value that Spring Boot's log pattern would print in the filter. */
+        private volatile String loggedTraceId;
+
         @Bean
         @ConditionalOnWebApplication(type = ConditionalOnWebApplication.Type.REACTIVE)
         GlobalFilter reactiveTokenCheck(@RollcallBalanced WebClient.Builder builder) {
             WebClient client = builder.baseUrl("http://auth/check").build();
-            return (exchange, chain) ->
-                    client.get().retrieve().toBodilessEntity().flatMap(response -> chain.filter(exchange));
+            return (exchange, chain) -> {
+                loggedTraceId = MDC.get("traceId");
+                return client.get().retrieve().toBodilessEntity().flatMap(response -> chain.filter(exchange));
+            };
         }
 
         @Bean
@@ -186,9 +224,18 @@ class PublicApplicationTest {
         Filter servletTokenCheck(@RollcallBalanced RestClient.Builder builder) {
             RestClient client = builder.baseUrl("http://auth/check").build();
             return (request, response, chain) -> {
+                loggedTraceId = MDC.get("traceId");
                 client.get().retrieve().toBodilessEntity();
                 chain.doFilter(request, response);
             };
+        }
+    }
+
+    /** The guide's bean for Brave. */
+    static class TraceIdsInLog {
+        @Bean
+        CurrentTraceContext.ScopeDecorator traceIdsInLog() {
+            return MDCScopeDecorator.get();
         }
     }
 
