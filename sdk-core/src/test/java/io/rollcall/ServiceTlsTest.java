@@ -122,6 +122,32 @@ class ServiceTlsTest {
     }
 
     @Test
+    void saysThatCertificateHasExpired() {
+        Certificate certificate = Certificate.expired("users");
+        Rollcall rollcall = connect(
+                entry(startSecureInstance(certificate), "secure=true"),
+                builder -> builder.serviceTls(tls(certificate)));
+
+        assertThatThrownBy(() -> call(rollcall.httpClient(), "https://users/"))
+                .hasMessageContainingAll("has expired", "Next: renew")
+                .hasMessageNotContaining("authorities");
+    }
+
+    @Test
+    void saysThatCertificateOfRegistryHasExpired() {
+        Certificate certificate = Certificate.expired("127.0.0.1");
+        try (Rollcall rollcall = Rollcall.builder()
+                .registry("https://" + authority(startSecureInstance(certificate)))
+                .registryTls(tls(certificate))
+                .registryTimeout(Duration.ofMinutes(1))
+                .build()) {
+            assertThatThrownBy(rollcall::services)
+                    .hasMessageContaining("expired certificate")
+                    .hasMessageNotContaining("authority");
+        }
+    }
+
+    @Test
     void otherHostsDoNotTrustAuthorityOfServices() {
         Certificate certificate = Certificate.shared("127.0.0.1");
         HttpInstance other = startSecureInstance(certificate);

@@ -15,7 +15,7 @@ import javax.net.ssl.X509TrustManager;
 import okhttp3.tls.HandshakeCertificates;
 import okhttp3.tls.HeldCertificate;
 
-/** A self-signed certificate. Immutable. */
+/** A certificate, which is self-signed unless it is {@linkplain #expired expired}. Immutable. */
 public final class Certificate {
     private static final Map<String, Certificate> SHARED = new ConcurrentHashMap<>();
 
@@ -23,10 +23,14 @@ public final class Certificate {
     private final HandshakeCertificates certificates;
 
     private Certificate(HeldCertificate certificate) {
+        this(certificate, certificate);
+    }
+
+    private Certificate(HeldCertificate certificate, HeldCertificate authority) {
         this.certificate = certificate;
         this.certificates = new HandshakeCertificates.Builder()
                 .heldCertificate(certificate)
-                .addTrustedCertificate(certificate.certificate())
+                .addTrustedCertificate(authority.certificate())
                 .build();
     }
 
@@ -34,6 +38,18 @@ public final class Certificate {
     public static Certificate of(String name) {
         return new Certificate(
                 new HeldCertificate.Builder().addSubjectAlternativeName(name).build());
+    }
+
+    /** Creates an expired certificate. It has an authority, because Java ignores the dates of a trusted certificate. */
+    public static Certificate expired(String name) {
+        HeldCertificate authority =
+                new HeldCertificate.Builder().certificateAuthority(0).build();
+        HeldCertificate certificate = new HeldCertificate.Builder()
+                .addSubjectAlternativeName(name)
+                .validityInterval(0, 1_000)
+                .signedBy(authority)
+                .build();
+        return new Certificate(certificate, authority);
     }
 
     /** Returns the same certificate each time for {@code name}, because creating one takes much CPU time. */
