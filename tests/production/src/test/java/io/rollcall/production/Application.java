@@ -8,6 +8,7 @@ import io.rollcall.testing.process.ServerProcess;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import okhttp3.Request;
 import okhttp3.RequestBody;
@@ -25,6 +26,7 @@ final class Application extends Workload implements AutoCloseable {
     private static final JsonMapper JSON = new JsonMapper();
 
     private final int port = ServerProcess.freePort();
+    private final int actuatorPort;
     private final Path logFile;
     private final ChildProcess process;
     private volatile Instant killTime = Instant.MAX;
@@ -33,13 +35,20 @@ final class Application extends Workload implements AutoCloseable {
     Application(String service, String yaml, Path folder) {
         Path configuration = TextFiles.write(folder.resolve("application.yaml"), yaml);
         logFile = folder.resolve("log");
-        process = ChildProcess.startJar(
-                MODULE.resolve("target/app.jar"),
-                JVM_OPTIONS,
+        List<String> arguments = new ArrayList<>(List.of(
                 "--spring.config.location=file:" + configuration,
                 "--spring.application.name=" + service,
                 "--server.address=127.0.0.1",
-                "--server.port=" + port);
+                "--server.port=" + port));
+        if (yaml.contains("management.server")) {
+            actuatorPort = ServerProcess.freePort();
+            arguments.add("--management.server.address=127.0.0.1");
+            arguments.add("--management.server.port=" + actuatorPort);
+        } else {
+            actuatorPort = port;
+        }
+        process =
+                ChildProcess.startJar(MODULE.resolve("target/app.jar"), JVM_OPTIONS, arguments.toArray(String[]::new));
     }
 
     int port() {
@@ -116,7 +125,10 @@ final class Application extends Workload implements AutoCloseable {
 
     @Override
     Request.Builder request(String path) {
-        return new Request.Builder().url("http://127.0.0.1:" + port + path).header("Connection", "close");
+        int targetPort = path.startsWith("/actuator") ? actuatorPort : port;
+        return new Request.Builder()
+                .url("http://127.0.0.1:" + targetPort + path)
+                .header("Connection", "close");
     }
 
     @Override

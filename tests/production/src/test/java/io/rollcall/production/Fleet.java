@@ -114,6 +114,26 @@ final class Fleet implements AutoCloseable {
         awaitListed(instances, "/status", "UP");
     }
 
+    /** Replaces all instances with one, which shares the traffic with them before they stop. */
+    void replaceInstancesWithOne() {
+        List<Application> oldInstances = instances;
+        Application successor = launch(SERVICE).get(0);
+        successor.finishStartup();
+        instances = List.of(successor);
+        awaitListed(instances, "/status", "UP");
+        traffic.awaitCalls(CALLS_AFTER_STEP);
+        stopInstances(oldInstances);
+    }
+
+    /** Moves the traffic to a new caller, and stops the old caller. */
+    void replaceCaller() {
+        Application oldCaller = caller();
+        caller = launch(CALLER).get(0);
+        caller.finishStartup();
+        traffic.routeTo(caller);
+        oldCaller.kill(); // The old caller has no calls left, so a drain would only take time.
+    }
+
     /** Adds an instance that responds with {@code status}. */
     Application addInstance(int status) {
         Application instance = launch(SERVICE).get(0);

@@ -14,15 +14,21 @@ public class ProductionApplication {
         SpringApplication.run(ProductionApplication.class, args);
     }
 
-    /** Warms up the client and the server, and then waits for input, so the test decides when the process is ready. */
+    /**
+     * Warms up the client and the server, and then waits for input, so the test decides when the process is ready. A
+     * server with TLS gets no request, because its certificate does not name its address.
+     */
     @Bean
-    ApplicationRunner warmUp(RestClient client, @Value("${server.port}") int port) {
+    ApplicationRunner warmUp(
+            RestClient client, @Value("${server.port}") int port, @Value("${server.ssl.bundle:}") String bundle) {
         return arguments -> {
-            client.post()
-                    .uri("http://127.0.0.1:{port}/users/warm-up-{port}", port, port)
-                    .body("warm-up")
-                    .retrieve()
-                    .body(String.class);
+            if (bundle.isEmpty()) {
+                client.post()
+                        .uri("http://127.0.0.1:{port}/users/warm-up-{port}", port, port)
+                        .body("warm-up")
+                        .retrieve()
+                        .body(String.class);
+            }
             System.out.println("warmed up");
             System.in.read();
         };
