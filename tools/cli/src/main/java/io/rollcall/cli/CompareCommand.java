@@ -12,6 +12,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** Compares the instances in two registries, to verify a migration. */
@@ -27,11 +28,14 @@ final class CompareCommand extends ReadingCommand implements Callable<Integer> {
     @Parameters(paramLabel = "URL", description = "The URL of the second registry, including any credentials.")
     private String otherUrl = "";
 
+    @Mixin
+    private IgnoreOption ignoredServices = new IgnoreOption();
+
     @Override
     public Integer call() {
-        Fleet firstFleet = Fleet.load(registry.builder());
+        Fleet firstFleet = Fleet.load(registry.builder(), ignoredServices);
         Fleet secondFleet =
-                Fleet.load(registry.addTrustedCertificate(Rollcall.builder().registry(otherUrl)));
+                Fleet.load(registry.addTrustedCertificate(Rollcall.builder().registry(otherUrl)), ignoredServices);
         if (firstFleet.registry.equals(secondFleet.registry)) {
             throw new IllegalArgumentException(
                     "URL: " + secondFleet.registry + " (expected: another registry than --registry)");
@@ -58,12 +62,12 @@ final class CompareCommand extends ReadingCommand implements Callable<Integer> {
 
     /** All instances that are up in a registry. */
     private record Fleet(String registry, List<ServiceInstance> instances) {
-        static Fleet load(RollcallBuilder connection) {
+        static Fleet load(RollcallBuilder connection, IgnoreOption ignoredServices) {
             try (Rollcall rollcall = connection.build()) {
                 return new Fleet(
                         rollcall.discoveryRegistries().get(0),
                         rollcall.services().stream()
-                                .filter(name -> !name.equals(CONSUL_SERVICE))
+                                .filter(name -> !name.equals(CONSUL_SERVICE) && !ignoredServices.contains(name))
                                 .flatMap(name -> rollcall.service(name).instances().stream())
                                 .filter(instance -> instance.status() == InstanceStatus.UP)
                                 .toList());

@@ -6,14 +6,19 @@ import io.rollcall.model.InstanceStatus;
 import io.rollcall.model.ServiceSnapshot;
 import java.util.List;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 
 /** Lists the services of a registry. */
 @Command(name = "services", description = "Lists the services and their instance counts.", sortOptions = false)
 final class ServicesCommand extends ReadingCommand implements Runnable {
+    @Mixin
+    private IgnoreOption ignoredServices = new IgnoreOption();
+
     @Override
     public void run() {
         try (Rollcall rollcall = registry.connect()) {
             List<Row> rows = rollcall.services().stream()
+                    .filter(name -> !ignoredServices.contains(name))
                     .map(name -> Row.of(rollcall.service(name).snapshot()))
                     .toList();
             output.print(new Listing(registry.toString(), rows), () -> formatTable(rows));
