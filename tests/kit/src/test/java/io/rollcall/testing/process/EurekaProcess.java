@@ -60,6 +60,19 @@ public final class EurekaProcess implements RegistryServer, BeforeAllCallback, A
         return start(DEFAULT_SETTINGS);
     }
 
+    /** Starts a server with default settings that also registers itself as {@code name}, as Eureka does by default. */
+    public static EurekaProcess startSelfRegistered(String name) {
+        EurekaProcess server = new EurekaProcess();
+        server.process.with(
+                DEFAULT_SETTINGS,
+                "--spring.application.name=" + name,
+                "--eureka.client.register-with-eureka=true",
+                "--eureka.client.fetch-registry=true",
+                "--eureka.client.service-url.defaultZone=http://localhost:" + server.port + "/eureka/");
+        server.restart();
+        return server;
+    }
+
     /**
      * Starts two servers that replicate to each other. Their cached responses expire after 5 s instead of three
      * minutes, because Eureka can cache an outdated response while a restarted peer receives the instances.
