@@ -125,10 +125,10 @@ class KubernetesManifestsTest {
         return ProductionPage.applicationYaml("Kubernetes", Map.of());
     }
 
-    /** Omits the two blocks that the page does not require of a service that makes no calls. */
+    /** Omits the settings that the page does not require of a service that makes no calls. */
     private static String serviceYaml() {
         return ProductionPage.applicationYaml("Kubernetes", Map.of("order-service", "user-service"))
-                .replaceAll("(?m)^  (discovery|defaults):.*\n(    .*\n)+", "");
+                .replaceAll("(?m)^(  |rollcall\\.)(discovery|defaults)[.:].*\n(    .*\n)*", "");
     }
 
     private static String routesBelow(String text) {
