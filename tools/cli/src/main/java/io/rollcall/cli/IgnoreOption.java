@@ -6,10 +6,7 @@ import picocli.CommandLine.Option;
 
 /** The {@code --ignore} option. It ignores case, because Eureka's console shows names in upper case. */
 final class IgnoreOption {
-    @Option(
-            names = "--ignore",
-            paramLabel = "SERVICE",
-            description = "A service to omit, such as Eureka's own servers. May be repeated.")
+    @Option(names = "--ignore", paramLabel = "SERVICE", description = "A service to omit. May be repeated.")
     private List<String> services = new ArrayList<>();
 
     boolean contains(String service) {
