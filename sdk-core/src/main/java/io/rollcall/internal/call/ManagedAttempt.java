@@ -1,9 +1,13 @@
 package io.rollcall.internal.call;
 
 import io.rollcall.call.CallAttempt;
+import io.rollcall.loadbalancer.Selection;
 
 /** An attempt with the additional operations that Rollcall's own integrations need. Implementations are thread-safe. */
 public interface ManagedAttempt extends CallAttempt {
+    /** Returns the attempt's selection, which also records the instances that were tried earlier. */
+    Selection selection();
+
     /**
      * Stops the timeout of an asynchronous attempt, before the sender reports a response and completes its stage. If
      * the timeout expired between these two steps, the call would have no reply and could not retry either.
