@@ -2,6 +2,7 @@ package io.rollcall.internal.okhttp.caller;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.rollcall.call.Deadline;
+import io.rollcall.http.ServiceCallException;
 import io.rollcall.http.ServiceCallException.Reason;
 import io.rollcall.internal.call.CallHistory;
 import io.rollcall.time.TimeSource;
@@ -89,14 +90,11 @@ public final class CallerTag {
         service = name;
     }
 
-    /** Returns the start of the exception message for {@code call}, which includes {@code explanation}. */
-    public String formatSummary(Call call, String explanation) {
-        return formatSummary(call, service, explanation);
-    }
-
-    static String formatSummary(Call call, @Nullable String service, String explanation) {
-        return call.request().method() + " " + call.request().url().redact() + " got no response from " + service + ": "
-                + explanation;
+    /** Creates the exception for {@code call}, with {@code explanation} and all attempts so far in the message. */
+    public ServiceCallException createFailure(
+            Call call, String service, Reason reason, String explanation, @Nullable Throwable cause) {
+        String request = call.request().method() + " " + call.request().url().redact();
+        return history.createFailure(request, service, reason, explanation, cause);
     }
 
     /** Returns the target service of the call, or null if it is not known yet. */
