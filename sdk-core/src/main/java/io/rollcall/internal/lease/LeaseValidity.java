@@ -45,7 +45,7 @@ final class LeaseValidity {
         maybeRegistered = true;
     }
 
-    /** Marks the lease as lost, because the registry does not know the instance or the registration has ended. */
+    /** Marks the lease as lost, because the registry does not know the instance. */
     void markLost() {
         valid = false;
     }
