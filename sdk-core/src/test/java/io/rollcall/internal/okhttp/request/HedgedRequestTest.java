@@ -133,6 +133,22 @@ class HedgedRequestTest {
     }
 
     @Test
+    void failureStillListsFirstAttemptAfterDroppedHedge() {
+        users.start();
+        CompletableFuture<String> response =
+                startHedgedCall(users.client().newBuilder().addInterceptor(SENDS_USER));
+        await().until(() -> users.attempts.size() == 1);
+
+        time.advance(AWAIT_TIMEOUT);
+
+        assertThat(response)
+                .failsWithin(AWAIT_TIMEOUT)
+                .withThrowableThat()
+                .withMessageContaining("Tried u-1")
+                .withMessageContaining("may have been processed");
+    }
+
+    @Test
     void noHedgeIsSentWhenNetworkInterceptorChangesHeaders() {
         HttpInstance fastInstance = users.start();
 
