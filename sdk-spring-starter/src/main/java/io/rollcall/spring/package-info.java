@@ -1,7 +1,7 @@
 /**
- * The Spring Boot properties, beans and callbacks that applications use. Start with
- * {@link io.rollcall.spring.RollcallProperties} for the settings and {@link io.rollcall.spring.RollcallRegistration}
- * for the registration. The {@code autoconfigure} package creates the beans.
+ * The Spring Boot beans and callbacks that applications use. Start with
+ * {@link io.rollcall.spring.RollcallRegistration}. The {@code autoconfigure} package creates the beans, and
+ * docs/reference/configuration.md lists the properties.
  */
 @NullMarked
 package io.rollcall.spring;
