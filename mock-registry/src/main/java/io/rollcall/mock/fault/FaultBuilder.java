@@ -1,5 +1,6 @@
 package io.rollcall.mock.fault;
 
+import io.rollcall.mock.instance.Internal;
 import io.rollcall.mock.request.RequestPattern;
 import java.time.Duration;
 import java.util.Objects;
@@ -120,7 +121,9 @@ public final class FaultBuilder {
      * Sets the effect from an enum constant.
      *
      * @throws IllegalArgumentException if the kind is {@link FaultEffect.Kind#RESPOND}, which needs a status
+     * @hidden
      */
+    @Internal
     public FaultSchedule effect(FaultEffect.Kind kind) {
         Objects.requireNonNull(kind, "effect: kind");
         return withEffect(FaultEffect.of(kind));

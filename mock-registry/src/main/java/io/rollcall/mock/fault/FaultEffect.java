@@ -1,5 +1,6 @@
 package io.rollcall.mock.fault;
 
+import io.rollcall.mock.instance.Internal;
 import io.rollcall.mock.internal.check.Require;
 import io.rollcall.mock.request.Operation;
 import java.util.EnumSet;
@@ -12,8 +13,9 @@ import java.util.Set;
  * @param kind the kind of effect
  * @param status the response status, used only for {@link Kind#RESPOND}
  * @param body the response body, used only for {@link Kind#RESPOND}
- * @since 0.1
+ * @hidden
  */
+@Internal
 public record FaultEffect(Kind kind, int status, String body) {
 
     /** The kinds of effects that a fault can have. */

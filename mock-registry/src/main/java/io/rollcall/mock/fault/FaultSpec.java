@@ -1,5 +1,6 @@
 package io.rollcall.mock.fault;
 
+import io.rollcall.mock.instance.Internal;
 import io.rollcall.mock.internal.check.Require;
 import io.rollcall.mock.request.Operation;
 import io.rollcall.mock.request.RequestPattern;
@@ -18,8 +19,9 @@ import java.util.Set;
  * @param maxDelay the maximum delay before the effect; the actual delay is uniformly distributed
  * @param times the maximum number of affected requests, at least 1
  * @param lasting the duration of the fault, measured on the registry's clock, or empty for no limit
- * @since 0.1
+ * @hidden
  */
+@Internal
 public record FaultSpec(
         RequestPattern pattern,
         double share,

@@ -1,5 +1,6 @@
 package io.rollcall.mock.fault;
 
+import io.rollcall.mock.instance.Internal;
 import io.rollcall.mock.request.Operation;
 import io.rollcall.mock.request.RequestPattern;
 import java.util.List;
@@ -40,7 +41,12 @@ public interface Faults {
         return new FaultBuilder(this, pattern);
     }
 
-    /** Injects a fault. */
+    /**
+     * Injects a fault.
+     *
+     * @hidden
+     */
+    @Internal
     Fault order(FaultSpec spec);
 
     /**
