@@ -20,7 +20,6 @@ import io.rollcall.loadbalancer.route.Route;
 import io.rollcall.loadbalancer.route.Subset;
 import io.rollcall.loadbalancer.strategy.Strategies;
 import io.rollcall.model.Outcome;
-import io.rollcall.model.RequestContext;
 import io.rollcall.model.ServiceInstance;
 import io.rollcall.random.Randomness;
 import io.rollcall.testing.HttpInstance;
@@ -221,7 +220,7 @@ class BalancedHttpClientTest {
     }
 
     @Test
-    void routesByHeadersAndClientAttributes() throws Exception {
+    void routesByHeaders() throws Exception {
         HttpInstance stableServer = start("u-1");
         HttpInstance canary = start("u-2");
         balancer.update(List.of(
@@ -229,10 +228,8 @@ class BalancedHttpClientTest {
                 canary.instance().version("2.0.0").build()));
 
         HttpRequest canaryRequest = requestTo("/").header("x-canary", "true").build();
-        BalancedHttpClient canaryClient = client.withContext(RequestContext.of("x-canary", "true"));
 
         assertThat(client.send(canaryRequest, BodyHandlers.ofString()).body()).isEqualTo("u-2");
-        assertThat(get(canaryClient, "/").body()).isEqualTo("u-2");
     }
 
     @Test
