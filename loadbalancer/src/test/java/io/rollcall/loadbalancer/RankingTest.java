@@ -97,7 +97,7 @@ class RankingTest {
                         .build())
                 .toList();
 
-        assertThat(attempts(Balancers.of(policy.preferOnly(List.of(Subset.zone("a"), LOWEST_PRIORITY)), fleet)))
+        assertThat(attempts(Balancers.of(policy.replacePreferred(List.of(Subset.zone("a"), LOWEST_PRIORITY)), fleet)))
                 .containsExactly("p5", "p6", "p1", "p2", "p3", "p4");
     }
 
@@ -124,7 +124,7 @@ class RankingTest {
                 .and(LOWEST_PRIORITY)
                 .and(Subset.first("highest id", comparing(ServiceInstance::id).reversed()));
 
-        assertThat(attempts(Balancers.of(policy.preferOnly(List.of(preference)), fleet("1", "2", "2", "3"))))
+        assertThat(attempts(Balancers.of(policy.replacePreferred(List.of(preference)), fleet("1", "2", "2", "3"))))
                 .containsExactly("i2", "i1", "i3", "i0");
     }
 

@@ -126,8 +126,8 @@ class PolicyValuesTest {
 
         ServicePolicy clearedPolicy = policy.toBuilder()
                 .routes(List.of())
-                .requireOnly(List.of())
-                .preferOnly(List.of())
+                .replaceRequired(List.of())
+                .replacePreferred(List.of())
                 .hashKey(null)
                 .build();
 

@@ -89,7 +89,7 @@ final class PolicyLayers {
         List<Subset> customizedSubsets = builder.policies().defaultPolicy().required();
         List<Subset> mergedSubsets = InternalRouting.mergeByKey(configuredSubsets, customizedSubsets);
         if (!mergedSubsets.equals(customizedSubsets)) {
-            builder.defaultPolicy(policy -> policy.requireOnly(mergedSubsets));
+            builder.defaultPolicy(policy -> policy.replaceRequired(mergedSubsets));
         }
     }
 }

@@ -206,7 +206,7 @@ class OldLoadBalancerSettingsTest {
             ServicePolicy.Builder expectedPolicy =
                     policy(contextWithoutKey, "users").toBuilder().retry(retry -> retry.attempts(attempts));
             if (addsZone) {
-                expectedPolicy.preferOnly(List.of(Subset.zone("a"), Subset.version("2.x")));
+                expectedPolicy.replacePreferred(List.of(Subset.zone("a"), Subset.version("2.x")));
             }
 
             companyApp

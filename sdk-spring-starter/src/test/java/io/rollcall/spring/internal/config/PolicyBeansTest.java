@@ -112,17 +112,17 @@ class PolicyBeansTest {
                         3),
                 row(
                         "overrides the key",
-                        builder -> builder.defaultPolicy(policy -> policy.requireOnly(List.of(Subset.env("test")))),
+                        builder -> builder.defaultPolicy(policy -> policy.replaceRequired(List.of(Subset.env("test")))),
                         "env test",
                         3),
                 row(
                         "lifts the restriction",
-                        builder -> builder.defaultPolicy(policy -> policy.requireOnly(List.of(Subset.all()))),
+                        builder -> builder.defaultPolicy(policy -> policy.replaceRequired(List.of(Subset.all()))),
                         "any instance",
                         3),
                 row(
                         "changes the restriction",
-                        builder -> builder.defaultPolicy(policy -> policy.requireOnly(List.of(gold))),
+                        builder -> builder.defaultPolicy(policy -> policy.replaceRequired(List.of(gold))),
                         "tier gold",
                         3));
     }
@@ -202,7 +202,7 @@ class PolicyBeansTest {
     @Test
     void customizerResetsSettingsOfAllServices() throws IOException {
         beans.registerSingleton("reset", (RollcallBuilderCustomizer) builder -> builder.defaultPolicy(
-                policy -> policy.strategy(Strategies.leastRequest()).requireOnly(List.of())));
+                policy -> policy.strategy(Strategies.leastRequest()).replaceRequired(List.of())));
         environment
                 .withProperty("rollcall.defaults.strategy", "random")
                 .withProperty("rollcall.defaults.require.env", "prod")
