@@ -1,9 +1,9 @@
 package io.rollcall.loadbalancer.internal.plan;
 
 import io.rollcall.loadbalancer.internal.candidate.PoolTag;
-import io.rollcall.loadbalancer.internal.text.MissingKeyWarning;
 import io.rollcall.model.RequestContext;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -22,14 +22,26 @@ public final class MissingKeys {
         return usages.computeIfAbsent(attribute, Usage::new);
     }
 
-    /** Warns once about each key that enough requests have needed, and that none had. */
-    public void logNewWarnings(PlanInputs inputs) {
+    /**
+     * Warns once about each key that enough requests have needed, and that none had.
+     *
+     * @param warnedKeys the keys that already have a warning, to which this method adds
+     */
+    public void logNewWarnings(PlanInputs inputs, Set<String> warnedKeys) {
         for (Usage usage : usages.values()) {
-            if (usage.keylessRequests.get() >= MIN_KEYLESS_REQUESTS && usage.settled.compareAndSet(false, true)) {
-                inputs.callbacks()
-                        .warn(MissingKeyWarning.format(inputs.snapshot().service(), usage.attribute));
+            if (usage.keylessRequests.get() >= MIN_KEYLESS_REQUESTS
+                    && usage.settled.compareAndSet(false, true)
+                    && warnedKeys.add(usage.attribute)) {
+                inputs.callbacks().warn(formatWarning(inputs.snapshot().service(), usage.attribute));
             }
         }
+    }
+
+    private static String formatWarning(String service, String attribute) {
+        return service + ": no request so far had " + attribute + ", which sticky-by or hash-key names, so one user's"
+                + " calls go to different versions or instances. Other services that lack this key may not be logged."
+                + " Next: set the header on the outgoing calls, or list it in rollcall.propagation.headers. A cookie or"
+                + " the visitor's address needs a RequestContext; see docs/guides/routing.md.";
     }
 
     static final class Usage {
