@@ -60,11 +60,16 @@ final class Gateway implements AutoCloseable {
         return app.getBean(RouteTable.class).names();
     }
 
+    /** Returns the form in which {@code route} appears in the URLs of its requests. */
+    static String toCaseName(String route) {
+        return route.replaceAll("\\W", "");
+    }
+
     /** Visits twice if the visits can differ, because of a cache or because round robin reaches a dead instance. */
     List<Visit> visit(String route, RequestKind kind, Situation situation) throws Exception {
         int count = situation.service.equals("half") || route.contains("ResponseCache") ? 2 : 1;
         // The parameter "case" keeps the entries of a cache apart, and lets MvcRoutes choose the HTTP client.
-        String caseId = route.replaceAll("\\W", "") + "-" + situation + "-" + UUID.randomUUID();
+        String caseId = toCaseName(route) + "-" + situation + "-" + UUID.randomUUID();
         List<Visit> visits = new ArrayList<>();
         for (int i = 0; i < count; i++) {
             String visitId = caseId + i;

@@ -35,6 +35,6 @@ class MvcFiltersTest extends FiltersContract {
                 // The variant that uses Spring Retry does not retry after an exception, with either balancer.
                 builtInFilters().contains("FrameworkRetry") ? "FrameworkRetry" : "Retry",
                 "CircuitBreaker for 503 to /FallbackHeaders",
-                "wrapper with a new stream");
+                MvcRoutes.HANDWRITTEN_WRAPPER);
     }
 }

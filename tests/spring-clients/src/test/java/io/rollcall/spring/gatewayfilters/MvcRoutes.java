@@ -73,6 +73,7 @@ class MvcRoutes implements RouteTable {
                     && !method.getMethodName().contains("$"))
             .map(method -> StringUtils.capitalize(method.getMethodName()))
             .collect(Collectors.toSet());
+    static final String HANDWRITTEN_WRAPPER = "wrapper with a new stream";
 
     private static final String AFTER_BALANCER = "Lb + ";
     private static final HandlerFilterFunction<ServerResponse, ServerResponse> NO_FILTER =
@@ -213,7 +214,7 @@ class MvcRoutes implements RouteTable {
         rows.put("timeout", NO_FILTER);
         rows.put("buffering client", NO_FILTER);
         addWrapper("Spring's caching wrapper", request -> new ContentCachingRequestWrapper(request, 1000));
-        addWrapper("wrapper with a new stream", HandwrittenWrapper::new);
+        addWrapper(HANDWRITTEN_WRAPPER, HandwrittenWrapper::new);
     }
 
     private void addPairs() {
@@ -313,7 +314,7 @@ class MvcRoutes implements RouteTable {
                 apacheClient);
         return (url, method) -> {
             boolean streamsEmptyBody =
-                    method == HttpMethod.GET && url.toString().contains("newstream");
+                    method == HttpMethod.GET && url.toString().contains(Gateway.toCaseName(HANDWRITTEN_WRAPPER));
             return clientsByKeyword.keySet().stream()
                     .filter(url.toString()::contains)
                     .findAny()
