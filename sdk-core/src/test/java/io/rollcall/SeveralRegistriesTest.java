@@ -162,7 +162,7 @@ class SeveralRegistriesTest {
     }
 
     /**
-     * The old registry is the main one, unless a static list is. Each role says how the process uses the new registry.
+     * The primary registry is the old registry or a static list. Each role says how the process uses the new registry.
      */
     @ParameterizedTest
     @CsvSource({

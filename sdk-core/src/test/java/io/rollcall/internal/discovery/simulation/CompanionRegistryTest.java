@@ -17,7 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Plays each situation with the main registry alone, and then with each companion as a second registry and as a
+ * Plays each situation with the primary registry alone, and then with each companion as a second registry and as a
  * fallback. The companion must make nothing worse, except as {@link #documentedCosts} says.
  */
 class CompanionRegistryTest {
@@ -42,42 +42,42 @@ class CompanionRegistryTest {
                 .stopInstance(1)
                 .observeAfter(0)),
         CRASH(run -> run.warmUp().crashInstance(1).observeAfter(180)),
-        OUTAGE(run -> run.warmUp().changeMain(Cluster::stop).observeAfter(10).observeAfter(180)),
-        HANG(run -> run.warmUp().changeMain(Cluster::hang).observeAfter(10).observeAfter(180)),
+        OUTAGE(run -> run.warmUp().changePrimary(Cluster::stop).observeAfter(10).observeAfter(180)),
+        HANG(run -> run.warmUp().changePrimary(Cluster::hang).observeAfter(10).observeAfter(180)),
         OUTAGE_AFTER_DEREGISTRATION(run -> run.warmUp()
                 .stopInstance(1)
-                .changeMain(Cluster::stop)
+                .changePrimary(Cluster::stop)
                 .observeAfter(10)
                 .observeAfter(180)),
-        OUTAGE_AFTER_CRASH(
-                run -> run.warmUp().crashInstance(1).changeMain(Cluster::stop).observeAfter(10)),
+        OUTAGE_AFTER_CRASH(run ->
+                run.warmUp().crashInstance(1).changePrimary(Cluster::stop).observeAfter(10)),
         DEREGISTRATION_IN_OUTAGE(run -> run.warmUp()
-                .changeMain(Cluster::stop)
+                .changePrimary(Cluster::stop)
                 .waitSeconds(10)
                 .stopInstance(1)
                 .observeAfter(0)
                 .observeAfter(180)),
         RECOVERY(run -> run.warmUp()
-                .changeMain(Cluster::stop)
+                .changePrimary(Cluster::stop)
                 .waitSeconds(130)
-                .changeMain(Cluster::recover)
+                .changePrimary(Cluster::recover)
                 .observeAfter(60)),
         DATA_LOSS(run -> run.warmUp()
-                .changeMain(main -> main.loseData(5_000))
+                .changePrimary(primary -> primary.loseData(5_000))
                 .observeAfter(10)
                 .observeAfter(60)),
         START_WITHOUT_INSTANCES(
                 run -> run.stopInstance(1).stopInstance(2).lookUp().observeAfter(0)),
-        START_IN_OUTAGE(run -> run.changeMain(Cluster::stop).lookUp().observeAfter(1)),
-        START_IN_HANG(run -> run.changeMain(Cluster::hang).lookUp().observeAfter(1)),
+        START_IN_OUTAGE(run -> run.changePrimary(Cluster::stop).lookUp().observeAfter(1)),
+        START_IN_HANG(run -> run.changePrimary(Cluster::hang).lookUp().observeAfter(1)),
         FIRST_CALL(run -> run.lookUp().observeAfter(0)),
         STORED_LIST_IN_OUTAGE(run -> run.storeLists()
-                .changeMain(Cluster::stop)
+                .changePrimary(Cluster::stop)
                 .lookUp()
                 .observeAfter(1)
                 .observeAfter(30)),
         STORED_LIST_IN_HANG(run -> run.storeLists()
-                .changeMain(Cluster::hang)
+                .changePrimary(Cluster::hang)
                 .lookUp()
                 .observeAfter(1)
                 .observeAfter(30)),
@@ -150,7 +150,7 @@ class CompanionRegistryTest {
         }
 
         assertThat(surprises)
-                .as("%s, with the main registry alone: %s", situation, baseline)
+                .as("%s, with the primary registry alone: %s", situation, baseline)
                 .isEmpty();
     }
 
@@ -201,7 +201,7 @@ class CompanionRegistryTest {
         if (run.lookupMillis > baseline.lookupMillis + 100) {
             costs.add(Aspect.DELAY);
         }
-        if (run.main.fetches > baseline.main.fetches * 1.25 + 2) {
+        if (run.primary.fetches > baseline.primary.fetches * 1.25 + 2) {
             costs.add(Aspect.REQUESTS);
         }
         return costs;

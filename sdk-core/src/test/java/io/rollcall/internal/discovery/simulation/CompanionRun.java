@@ -13,8 +13,8 @@ import java.util.SplittableRandom;
 import java.util.function.Consumer;
 
 /**
- * One scripted run of a caller with a main registry and a <em>companion</em>, which is a second registry or a fallback.
- * At first, the service has two instances, on the ports 1 and 2.
+ * One scripted run of a caller with a primary registry and a <em>companion</em>, which is a second registry or a
+ * fallback. At first, the service has two instances, on the ports 1 and 2.
  */
 final class CompanionRun {
     private static final String SERVICE = "orders";
@@ -28,7 +28,7 @@ final class CompanionRun {
         NONE,
         HEALTHY,
         EMPTY,
-        /** Lists one instance that the main registry lacks, and confirms that instance with each poll. */
+        /** Lists one instance that the primary registry lacks, and confirms that instance with each poll. */
         STATIC,
         DOWN,
         HANGING,
@@ -45,7 +45,7 @@ final class CompanionRun {
      */
     record Observation(List<String> mistakes, List<String> names, boolean isStale) {}
 
-    final Cluster main;
+    final Cluster primary;
     final List<Observation> observations = new ArrayList<>();
     long lookupMillis;
 
@@ -62,10 +62,10 @@ final class CompanionRun {
         boolean isStatic = companion == Companion.STATIC;
         this.companion = companion;
         this.folder = folder;
-        this.main = new Cluster("main", Product.CONSUL, SERVICE, time);
+        this.primary = new Cluster("primary", Product.CONSUL, SERVICE, time);
         this.second = new Cluster("second", isStatic ? Product.NACOS : Product.CONSUL, SERVICE, time);
-        this.writableClusters = isStatic || companion == Companion.EMPTY ? List.of(main) : List.of(main, second);
-        main.delayMillis = 100; // The companion responds first.
+        this.writableClusters = isStatic || companion == Companion.EMPTY ? List.of(primary) : List.of(primary, second);
+        primary.delayMillis = 100; // The companion responds first.
         second.isFallback = isFallback;
         startInstance(1);
         startInstance(2);
@@ -115,8 +115,8 @@ final class CompanionRun {
                 .orElseThrow();
     }
 
-    CompanionRun changeMain(Consumer<Cluster> change) {
-        change.accept(main);
+    CompanionRun changePrimary(Consumer<Cluster> change) {
+        change.accept(primary);
         return this;
     }
 
@@ -130,7 +130,7 @@ final class CompanionRun {
     }
 
     private void startCaller() {
-        List<Cluster> clusters = companion == Companion.NONE ? List.of(main) : List.of(main, second);
+        List<Cluster> clusters = companion == Companion.NONE ? List.of(primary) : List.of(primary, second);
         caller = new Caller(clusters, time, new SplittableRandom(1), storesSnapshots ? folder : null);
         caller.useService(SERVICE);
     }
@@ -181,7 +181,7 @@ final class CompanionRun {
 
     private List<String> findMistakes(boolean isKnown, List<ServiceInstance> instances) {
         List<String> mistakes = new ArrayList<>();
-        for (Cluster.Provider provider : main.providers) {
+        for (Cluster.Provider provider : primary.providers) {
             String id = provider.instance.id();
             if (provider.isRunning() && !Cluster.idsOfUp(instances).contains(id)) {
                 mistakes.add("lacks " + id);
@@ -199,6 +199,6 @@ final class CompanionRun {
 
     @Override
     public String toString() {
-        return observations + ", lookup " + lookupMillis + " ms, " + main.fetches + " fetches";
+        return observations + ", lookup " + lookupMillis + " ms, " + primary.fetches + " fetches";
     }
 }
