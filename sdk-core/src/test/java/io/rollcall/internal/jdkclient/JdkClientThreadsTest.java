@@ -152,7 +152,7 @@ class JdkClientThreadsTest {
     }
 
     @Test
-    void interruptStopsCallToOrdinaryHost() {
+    void interruptStopsCallToExternalHost() {
         CompletableFuture<Throwable> thrown = new CompletableFuture<>();
         Thread sender = new Thread(() -> thrown.complete(
                 catchThrowable(() -> client.send(requestTo(address + "/hang").build(), BodyHandlers.ofString()))));

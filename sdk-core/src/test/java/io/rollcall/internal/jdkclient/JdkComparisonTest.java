@@ -25,7 +25,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Sends the same request with the JDK's client, to a service, and to an ordinary host. All results must be equal. */
+/** Sends the same request with the JDK's client, to a service, and to an external host. All results must be equal. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class JdkComparisonTest {
     private final HttpInstance server = HttpInstance.start("users", "u-1", JdkComparisonTest::respond);
@@ -119,7 +119,7 @@ class JdkComparisonTest {
                 .as("service")
                 .isEqualTo(expected);
         assertThat(scenario.run(rollcall.javaHttpClient(), requestTo(address + path)))
-                .as("ordinary host")
+                .as("external host")
                 .isEqualTo(expected);
     }
 

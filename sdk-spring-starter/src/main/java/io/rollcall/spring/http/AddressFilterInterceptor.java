@@ -13,8 +13,8 @@ import org.springframework.boot.http.client.HttpClientSettings;
 import org.springframework.boot.http.client.InetAddressFilter;
 
 /**
- * Applies Spring Boot's InetAddressFilter to hosts that are not services. This interceptor runs after load balancing,
- * and again for each redirect. It requires Spring Boot 4.1 or newer, and is thread-safe.
+ * Applies Spring Boot's InetAddressFilter to external hosts. This interceptor runs after load balancing, and again for
+ * each redirect. It requires Spring Boot 4.1 or newer, and is thread-safe.
  */
 record AddressFilterInterceptor(InetAddressFilter filter) implements Interceptor {
     /** Returns an interceptor for the filter in {@code settings}, or null if there is no filter. */

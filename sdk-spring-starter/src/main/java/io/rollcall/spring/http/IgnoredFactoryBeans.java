@@ -31,7 +31,7 @@ final class IgnoredFactoryBeans {
                 .toList();
         if (!names.isEmpty()) {
             LoggerFactory.getLogger(IgnoredFactoryBeans.class).warn("""
-                    Rollcall's built-in RestClient ignores the beans {}, also for ordinary hosts, so their timeouts, \
+                    Rollcall's built-in RestClient ignores the beans {}, also for external hosts, so their timeouts, \
                     proxy and TLS settings do not apply. Next: use Spring Boot's HTTP client properties, or inject the \
                     ClientHttpRequestFactoryBuilder and call requestFactory(factoryBuilder.build(settings)) on the \
                     balanced builder. A proxy of that factory then also gets the calls to services.""", names);

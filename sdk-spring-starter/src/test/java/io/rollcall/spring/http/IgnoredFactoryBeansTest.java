@@ -44,7 +44,7 @@ class IgnoredFactoryBeansTest {
     void warnsOnceAboutBeansOfApplication(CapturedOutput log) {
         app.withBean("proxyFactory", ClientHttpRequestFactoryBuilder.class, ClientHttpRequestFactoryBuilder::jdk)
                 .withBean("timeouts", ClientHttpRequestFactoryBuilderCustomizer.class, () -> builder -> builder)
-                .run(context -> callOrdinaryHost(context.getBean(Builders.class)));
+                .run(context -> callExternalHost(context.getBean(Builders.class)));
 
         assertThat(log).containsOnlyOnce(WARNING + " [proxyFactory, timeouts]");
     }
@@ -53,13 +53,13 @@ class IgnoredFactoryBeansTest {
     void doesNotWarnAboutBeansOfSpringBoot(CapturedOutput log) {
         app.run(context -> {
             assertThat(context).hasSingleBean(ClientHttpRequestFactoryBuilder.class);
-            callOrdinaryHost(context.getBean(Builders.class));
+            callExternalHost(context.getBean(Builders.class));
         });
 
         assertThat(log).doesNotContain(WARNING);
     }
 
-    private void callOrdinaryHost(Builders builders) {
+    private void callExternalHost(Builders builders) {
         for (RestClient.Builder builder : List.of(builders.first, builders.second)) {
             builder.build()
                     .get()

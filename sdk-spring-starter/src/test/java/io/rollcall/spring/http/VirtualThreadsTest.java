@@ -75,7 +75,7 @@ class VirtualThreadsTest {
     private final AtomicInteger requests = new AtomicInteger();
     private final CompletableFuture<Void> recovery = new CompletableFuture<>();
     private final SSLContext originalContext = SSLContext.getDefault();
-    private final URI ordinaryHost;
+    private final URI externalHost;
     private final Rollcall rollcall;
 
     enum Client {
@@ -91,7 +91,7 @@ class VirtualThreadsTest {
         List<String> addresses = server.getListenerInfo().stream()
                 .map(listener -> "127.0.0.1:" + ((InetSocketAddress) listener.getAddress()).getPort())
                 .toList();
-        ordinaryHost = URI.create("https://" + addresses.get(0));
+        externalHost = URI.create("https://" + addresses.get(0));
         rollcall = LongTimeouts.builder()
                 .registry("static:reports=%s?secure=true,%s?secure=true".formatted(addresses.toArray()))
                 .build();
@@ -110,7 +110,7 @@ class VirtualThreadsTest {
     @EnumSource
     void waitingCallsHoldNoCarrier(Client client) {
         List<Future<String>> calls = new ArrayList<>();
-        for (URI url : client == Client.PLAIN_JDK ? List.of(ordinaryHost) : List.of(ordinaryHost, SERVICE)) {
+        for (URI url : client == Client.PLAIN_JDK ? List.of(externalHost) : List.of(externalHost, SERVICE)) {
             for (String path : List.of("/slow-headers", "/slow-body")) {
                 calls.add(virtualThreads.submit(() -> fetchProtocol(client, url.resolve(path))));
             }

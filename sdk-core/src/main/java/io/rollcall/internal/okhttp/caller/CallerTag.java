@@ -22,7 +22,7 @@ public final class CallerTag {
     private volatile @Nullable String service;
     private volatile long balancingStartNanos;
     private volatile boolean balanced;
-    private volatile boolean calledOrdinaryHost;
+    private volatile boolean calledExternalHost;
     private volatile @Nullable String bulkheadName;
     private volatile @Nullable Reason abortReason;
     private @Nullable EventListener listener;
@@ -53,13 +53,13 @@ public final class CallerTag {
         return new CallerTag(0, Deadline.none());
     }
 
-    /** Records that the call is about to send a request to a host that is not a service. */
-    public void recordOrdinaryHostCall() {
-        calledOrdinaryHost = true;
+    /** Records that the call is about to send a request to an external host. */
+    public void recordExternalHostCall() {
+        calledExternalHost = true;
     }
 
-    boolean hasCalledOrdinaryHost() {
-        return calledOrdinaryHost;
+    boolean hasCalledExternalHost() {
+        return calledExternalHost;
     }
 
     public CallHistory history() {

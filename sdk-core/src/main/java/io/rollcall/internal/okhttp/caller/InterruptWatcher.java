@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Cancels a call if the thread that waits for it is interrupted. An interrupt stops a call of the JDK's client, but it
- * does not wake a platform thread that is blocked in a plain socket. OkHttp uses such sockets for ordinary hosts and
+ * does not wake a platform thread that is blocked in a plain socket. OkHttp uses such sockets for external hosts and
  * for some TLS connections. Java has no callback for an interrupt, so this class polls while any thread is waiting.
  *
  * <p><em>Concurrency:</em> thread-safe. A thread adds its call before it reads {@code scheduled}, and a poll clears

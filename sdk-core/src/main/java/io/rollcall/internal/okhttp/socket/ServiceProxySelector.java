@@ -11,7 +11,7 @@ import okhttp3.HttpUrl;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A proxy selector that uses no proxy for services and delegates for all other hosts. This class is thread-safe if the
+ * A proxy selector that uses no proxy for services and delegates for external hosts. This class is thread-safe if the
  * wrapped selector is thread-safe.
  *
  * <p>Selectors with the same delegate are equal, because OkHttp shares connections only between calls with equal
@@ -29,7 +29,8 @@ public final class ServiceProxySelector extends ProxySelector {
     /**
      * Wraps a proxy selector.
      *
-     * @param delegate the selector for other hosts; it is unwrapped if it belongs to a client that is already balanced
+     * @param delegate the selector for external hosts; it is unwrapped if it belongs to a client that is already
+     *     balanced
      */
     public static ServiceProxySelector of(ServiceHosts hosts, ProxySelector delegate) {
         return new ServiceProxySelector(

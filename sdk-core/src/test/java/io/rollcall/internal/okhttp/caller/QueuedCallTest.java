@@ -144,7 +144,7 @@ class QueuedCallTest {
 
     @Test
     @Tag("extended")
-    void callsToManyOrdinaryHostsShareOneLimit() {
+    void callsToManyExternalHostsShareOneLimit() {
         AtomicInteger threads = new AtomicInteger();
         ExecutorService executor = new ScheduledThreadPoolExecutor(0) {
             @Override

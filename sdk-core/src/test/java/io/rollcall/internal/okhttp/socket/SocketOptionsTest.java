@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class SocketOptionsTest {
     @ParameterizedTest(name = "{0}, {1}")
     @CsvSource({"http, HTTP_1_1", "http, H2_PRIOR_KNOWLEDGE", "https, HTTP_1_1", "https, HTTP_2"})
-    void reportsNoDelayAndLingerForServicesAndOrdinaryHosts(String scheme, Protocol protocol) throws Exception {
+    void reportsNoDelayAndLingerForServicesAndExternalHosts(String scheme, Protocol protocol) throws Exception {
         List<Protocol> protocols =
                 protocol == Protocol.HTTP_2 ? List.of(protocol, Protocol.HTTP_1_1) : List.of(protocol);
         Certificate certificate = Certificate.shared("users");

@@ -246,7 +246,7 @@ class ServiceUrlsTest {
                         assertThat(context.getBean(RelativeApi.class).find()).isEqualTo("u-1"));
     }
 
-    /** The rows with an ordinary URL are the control. */
+    /** The rows with an external URL are the control. */
     @ParameterizedTest
     @CsvSource({
         "${instance}, /",
@@ -254,7 +254,7 @@ class ServiceUrlsTest {
         "${instance}/api/v1, /api/v1/",
         "lb://user-service/api/v1, /api/v1/"
     })
-    void observesGroupWithSameUriTagAsOrdinaryUrl(String baseUrl, String expectedTag) {
+    void observesGroupWithSameUriTagAsExternalUrl(String baseUrl, String expectedTag) {
         for (Class<?> group : List.of(NamedGroup.class, ReactiveNamedGroup.class)) {
             appWithoutPackage("org.springframework.cloud")
                     .withConfiguration(AutoConfigurations.of(

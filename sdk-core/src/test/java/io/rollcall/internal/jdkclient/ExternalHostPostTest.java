@@ -23,8 +23,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests that the balanced JDK client sends a POST to a host that is not a service only once, as the JDK's does. */
-class OrdinaryHostTest {
+/** Tests that the balanced JDK client sends a POST to an external host only once, as the JDK's does. */
+class ExternalHostPostTest {
     private static final Certificate CERTIFICATE = Certificate.shared("127.0.0.1");
 
     @AutoClose
