@@ -6,11 +6,13 @@ import static org.awaitility.Awaitility.await;
 
 import io.rollcall.Rollcall;
 import io.rollcall.mock.MockRegistry;
+import io.rollcall.mock.net.TcpProxy;
 import io.rollcall.mock.request.Operation;
 import io.rollcall.spring.GatewayType;
 import io.rollcall.testing.HttpInstance;
 import io.rollcall.testing.LongTimeouts;
 import io.rollcall.testing.process.EurekaProcess;
+import io.rollcall.testing.process.RealTime;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
@@ -57,25 +59,27 @@ class DiscoveredRoutesTest {
     @Tag("slow")
     void keepsRouteWhenRealEurekaRestartsEmpty() throws IOException {
         try (EurekaProcess eureka = EurekaProcess.startWithDefaultSettings();
+                TcpProxy registrantsLink = TcpProxy.to(eureka.uri());
+                Rollcall registrant = LongTimeouts.builder()
+                        .registry("eureka://127.0.0.1:"
+                                + registrantsLink.address().getPort())
+                        .drainDelay(Duration.ZERO)
+                        .build();
                 ConfigurableApplicationContext gateway = startGateway(eureka.uri("poll=1s"))) {
-            // The lease is long, so that no heartbeat registers the instance again during the test.
-            try (Rollcall registrant = LongTimeouts.builder(eureka.uri("ttl=30m"))
-                    .drainDelay(Duration.ZERO)
-                    .build()) {
-                registrant.register(orders.instance().build());
-                awaitRoute(gateway);
+            registrant.register(orders.instance().build());
+            awaitRoute(gateway);
+            registrantsLink.refuse(); // The instance must not register again during the test.
 
-                eureka.restartEmpty();
+            eureka.restartEmpty();
 
-                assertKeepsService(gateway);
-            }
+            assertKeepsService(gateway);
         }
     }
 
     @Test
     void addsRouteAfterFailedFirstLookup() {
         addOrders();
-        registry.faults().on(Operation.INSTANCES).respond(500).untilCleared();
+        registry.faults().on(Operation.INSTANCES, Operation.EVENTS).respond(500).untilCleared();
         try (ConfigurableApplicationContext gateway = startGateway(registry.uri())) {
             // The gateway rebuilds its routes for the first events, which would hide the fault.
             awaitPolls();
@@ -123,17 +127,15 @@ class DiscoveredRoutesTest {
                 .until(() -> !rollcall.services().contains("orders")
                         && !rollcall.service("orders").retained().isEmpty());
 
-        await().during(CATALOG_INTERVAL.multipliedBy(10))
-                .atMost(Duration.ofSeconds(20))
-                .untilAsserted(() -> {
-                    assertThat(get(gateway, "/orders/1", Map.of())).startsWith("o-");
-                    assertThat(gateway.getBean(DiscoveryClient.class).getServices())
-                            .contains("orders");
-                    assertThat(gateway.getBean(ReactiveDiscoveryClient.class)
-                                    .getServices()
-                                    .collectList()
-                                    .block())
-                            .contains("orders");
-                });
+        for (int poll = 0; poll < 10; poll++) {
+            RealTime.sleep(CATALOG_INTERVAL);
+            assertThat(get(gateway, "/orders/1", Map.of())).startsWith("o-");
+            assertThat(gateway.getBean(DiscoveryClient.class).getServices()).contains("orders");
+            assertThat(gateway.getBean(ReactiveDiscoveryClient.class)
+                            .getServices()
+                            .collectList()
+                            .block())
+                    .contains("orders");
+        }
     }
 }
