@@ -141,7 +141,7 @@ class PublicApplicationTest {
         SpringApplicationBuilder builder = createGateway(
                         type, Guides.snippet("security.md", "Public applications", "yaml"))
                 .properties("test.tracer=" + tracer, "spring.reactor.context-propagation=auto");
-        if (tracer.equals("brave") && Guides.text("security.md").contains("`MDCScopeDecorator.get()`")) {
+        if (tracer.equals("brave") && Guides.text("security.md").contains("MDCScopeDecorator.get()")) {
             builder.sources(TraceIdsInLog.class);
         }
         try (ConfigurableApplicationContext gateway = builder.run(SHARED_SETTINGS)) {
