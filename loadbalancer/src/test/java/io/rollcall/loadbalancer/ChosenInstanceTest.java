@@ -85,6 +85,16 @@ class ChosenInstanceTest {
                 .hasMessageContaining("2.x");
     }
 
+    @Test
+    void findsNoPeersOutsideStrictDestination() {
+        LoadBalancer balancer = createBalancer(SPLIT.strict());
+
+        assertThat(balancer.peersOf(RequestContext.empty(), CANARY, CANARY))
+                .containsExactlyInAnyOrderElementsOf(FLEET.subList(2, 4));
+        assertThat(balancer.peersOf(RequestContext.empty(), CANARY, FLEET.get(0)))
+                .isEmpty();
+    }
+
     private static LoadBalancer createBalancer(Route route) {
         return Balancers.of(ServicePolicy.builder().route(route), FLEET);
     }

@@ -109,7 +109,7 @@ public final class RouteTable {
      *
      * @param firstChoice the instance that was first chosen for the request, or null if it is unknown
      */
-    List<Pool> inferPoolsForRetry(RequestContext request, @Nullable ServiceInstance firstChoice) {
+    public List<Pool> inferPoolsForRetry(RequestContext request, @Nullable ServiceInstance firstChoice) {
         CompiledRoute route = routeFor(request);
         if (route != null && route.isStickyFor(request)) {
             Pool pool = route.target().poolFor(request, false);
