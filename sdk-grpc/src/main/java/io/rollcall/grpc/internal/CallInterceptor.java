@@ -62,8 +62,8 @@ public final class CallInterceptor implements ClientInterceptor {
             return newCall(method, options, new GrpcCall(method, options, false), next);
         }
         boolean shortDeadline = inheritedDeadline.timeRemaining(TimeUnit.NANOSECONDS) < MIN_DEADLINE_NANOS;
-        return newCall(
-                method, options.withDeadline(inheritedDeadline), new GrpcCall(method, options, shortDeadline), next);
+        CallOptions inheritedOptions = options.withDeadline(inheritedDeadline);
+        return newCall(method, inheritedOptions, new GrpcCall(method, inheritedOptions, shortDeadline), next);
     }
 
     /**
