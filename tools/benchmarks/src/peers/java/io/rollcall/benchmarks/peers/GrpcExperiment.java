@@ -41,8 +41,8 @@ import java.util.stream.IntStream;
 
 /**
  * Compares gRPC's built-in load-balancing policies with Rollcall's policy, on channels that Rollcall resolves. The
- * experiment measures the share of a slow server, failures while servers change, and the cost of a pick. It uses an
- * in-process registry unless the environment variable {@code ROLLCALL_REGISTRY} is set.
+ * experiment measures the share of a slow server, failures while servers change, and the cost of a pick and of a
+ * channel's first call. It uses an in-process registry unless the environment variable {@code ROLLCALL_REGISTRY} is set.
  */
 public final class GrpcExperiment implements PeerExperiment, InstrumentationListener {
     private static final List<String> POLICIES =
@@ -93,6 +93,8 @@ public final class GrpcExperiment implements PeerExperiment, InstrumentationList
         }
         progress.accept("grpc: calls measured, measuring picks");
         values.addAll(measurePicks());
+        progress.accept("grpc: measuring first calls");
+        values.addAll(GrpcFirstCall.measure());
         return values;
     }
 
