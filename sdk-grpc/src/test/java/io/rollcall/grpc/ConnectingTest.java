@@ -154,6 +154,41 @@ class ConnectingTest {
         assertThat(outcomeOf(call)).isEqualTo("stable");
     }
 
+    @Test
+    void waitingCallObeysChangedRequirement() throws IOException {
+        addServer("stable", "stable", ServingStatus.SERVING);
+        TcpProxy canary = addStalledInstances(1, "canary");
+        setPolicy(ServicePolicy.builder().require(Subset.zone("canary")));
+        Future<String> call = startCall(fleet.channel(), LONG_TIMEOUT);
+        await().until(() -> canary.connections() == 1);
+
+        setPolicy(ServicePolicy.builder().require(Subset.zone("stable")));
+        canary.heal();
+
+        assertThat(outcomeOf(call)).isEqualTo("stable");
+    }
+
+    @Test
+    @Tag("extended")
+    void callsWithShortTimeoutStayInLaneWhileItConnects() throws IOException {
+        addServer("shared", "a", ServingStatus.SERVING);
+        TcpProxy preview = addStalledInstances(1, "a");
+        fleet.rollcall.registrations().stream()
+                .filter(registration ->
+                        registration.instance().port() == preview.address().getPort())
+                .forEach(registration -> registration.update(instance -> instance.metadata("lane", "pr-1")));
+        await().until(() -> fleet.rollcall.service("greeter").instances().stream()
+                .anyMatch(instance -> instance.metadata("lane") != null));
+        setPolicy(ServicePolicy.builder().prefer(Subset.metadata("lane").is("pr-1")));
+
+        await().atMost(LONG_TIMEOUT).untilAsserted(() -> {
+            Channel channel = fleet.channel();
+            assertThat(IntStream.range(0, 3))
+                    .map(i -> outcomeOf(startCall(channel, Duration.ofMillis(200))))
+                    .containsOnly("DEADLINE_EXCEEDED");
+        });
+    }
+
     @ParameterizedTest(name = "refuses connections: {0}")
     @ValueSource(booleans = {true, false})
     void becomesReadyOnRequestIfPreferredInstanceIsDown(boolean refuses) throws IOException {

@@ -2,6 +2,7 @@ package io.rollcall.grpc.internal;
 
 import io.grpc.Deadline;
 import io.grpc.LoadBalancer.PickResult;
+import io.rollcall.loadbalancer.policy.ServicePolicy;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArraySet;
@@ -18,8 +19,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>The attempt opens the chosen connection, and uses the first of its own connections that becomes ready.
  *   <li>While one of its connections is CONNECTING (100 ms), the attempt only waits.
  *   <li>If its connections are SLOW, the attempt uses an ESTABLISHED substitute, or else opens one more connection.
- *   <li>No attempt waits for a connection that is OVERDUE (1 s), or SLOW and older than the attempt's timeout. Only
- *       then does the attempt leave its destination, its lane or the instance of its hash key.
+ *   <li>No attempt waits for a connection that is OVERDUE (1 s), or, outside a lane, SLOW and older than the attempt's
+ *       timeout. Only then does the attempt leave its destination, its lane or the instance of its hash key.
  * </ol>
  *
  * <p>An attempt that cannot afford these waits has three shortcuts. With a timeout below 2 s, its substitute may belong
@@ -30,11 +31,15 @@ import org.jspecify.annotations.Nullable;
  * <p><em>Concurrency:</em> thread-safe. Concurrent hedges share one wait.
  */
 final class ConnectionWait {
+    /** The policy that has chosen this attempt's connections. */
+    final ServicePolicy policy;
+
     private final long timeoutNanos;
     private final Set<Connection> connections = new CopyOnWriteArraySet<>();
     private final AtomicInteger failures = new AtomicInteger();
 
-    ConnectionWait(@Nullable Deadline deadline) {
+    ConnectionWait(ServicePolicy policy, @Nullable Deadline deadline) {
+        this.policy = policy;
         timeoutNanos = deadline == null ? Long.MAX_VALUE : deadline.timeRemaining(TimeUnit.NANOSECONDS);
     }
 
