@@ -46,6 +46,7 @@ import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.RestController;
 import org.springframework.web.client.RestClient;
 import org.springframework.web.reactive.function.client.WebClient;
+import reactor.core.publisher.Mono;
 
 /** Tests the section "Public applications" of the security guide. */
 class PublicApplicationTest {
@@ -140,7 +141,7 @@ class PublicApplicationTest {
                 Map.of("traceparent", "00-" + traceId + "-" + "2".repeat(16) + "-01", "baggage", "x-lane=pr-1");
         SpringApplicationBuilder builder = createGateway(
                         type, Guides.snippet("security.md", "Public applications", "yaml"))
-                .properties("test.tracer=" + tracer, "spring.reactor.context-propagation=auto");
+                .properties("test.tracer=" + tracer);
         if (tracer.equals("brave") && Guides.text("security.md").contains("MDCScopeDecorator.get()")) {
             builder.sources(TraceIdsInLog.class);
         }
@@ -213,10 +214,12 @@ class PublicApplicationTest {
         @ConditionalOnWebApplication(type = ConditionalOnWebApplication.Type.REACTIVE)
         GlobalFilter reactiveTokenCheck(@RollcallBalanced WebClient.Builder builder) {
             WebClient client = builder.baseUrl("http://auth/check").build();
-            return (exchange, chain) -> {
-                loggedTraceId = MDC.get("traceId");
-                return client.get().retrieve().toBodilessEntity().flatMap(response -> chain.filter(exchange));
-            };
+            // handle() restores the thread-local values. Reactor's automatic propagation would affect all tests in the
+            // JVM.
+            Mono<Object> logRequest = Mono.just("request").handle((line, sink) -> loggedTraceId = MDC.get("traceId"));
+            return (exchange, chain) -> logRequest
+                    .then(client.get().retrieve().toBodilessEntity())
+                    .flatMap(response -> chain.filter(exchange));
         }
 
         @Bean
