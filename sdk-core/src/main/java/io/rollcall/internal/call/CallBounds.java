@@ -17,10 +17,10 @@ public interface CallBounds {
     /** Returns whether {@link #limit()} has expired. */
     boolean isExpired();
 
-    /** Returns whether the call would still have time left after the given delay. */
-    boolean hasTimeFor(Duration delay);
-
-    /** Returns how long an attempt that starts now may wait for the response headers, or null if there is no limit. */
+    /**
+     * Returns the remaining time under all limits that Rollcall knows, or null if there is no limit. The result is zero
+     * or negative after a limit has expired.
+     */
     @Nullable
-    Duration attemptTimeout();
+    Duration timeLeft();
 }

@@ -12,14 +12,12 @@ import org.jspecify.annotations.Nullable;
  * The time limits of a call that is sent by the application's own client. Rollcall does not know the timeouts of that
  * client, so only the policy and the deadline apply. This class is thread-safe.
  */
-public final class PolicyBounds implements CallBounds {
-    private final ServicePolicy policy;
+final class PolicyBounds implements CallBounds {
     private final TimeLimit limit;
     private final TimeSource time;
     private final long startNanos;
 
-    public PolicyBounds(ServicePolicy policy, TimeSource time) {
-        this.policy = policy;
+    PolicyBounds(ServicePolicy policy, TimeSource time) {
         this.limit = TimeLimit.of(policy.timeout(), Deadline.current());
         this.time = time;
         this.startNanos = time.nanoTime();
@@ -42,27 +40,8 @@ public final class PolicyBounds implements CallBounds {
     }
 
     @Override
-    public boolean hasTimeFor(Duration delay) {
-        Duration timeLeft = timeLeft();
-        return timeLeft == null || delay.compareTo(timeLeft) < 0;
-    }
-
-    /**
-     * Returns the remaining time of the whole call, or null if there is no limit. The result is zero or negative after
-     * the limit has expired.
-     */
     public @Nullable Duration timeLeft() {
         Duration totalTime = limit.timeLeft();
         return totalTime == null ? null : totalTime.minusNanos(time.nanoTime() - startNanos);
-    }
-
-    @Override
-    public @Nullable Duration attemptTimeout() {
-        Duration timeLeft = timeLeft();
-        Duration attemptTimeout = policy.attemptTimeout();
-        if (timeLeft == null || (attemptTimeout != null && attemptTimeout.compareTo(timeLeft) < 0)) {
-            return attemptTimeout;
-        }
-        return timeLeft.isNegative() ? Duration.ZERO : timeLeft;
     }
 }

@@ -93,8 +93,12 @@ public final class CallerTag {
     /** Creates the exception for {@code call}, with {@code explanation} and all attempts so far in the message. */
     public ServiceCallException createFailure(
             Call call, String service, Reason reason, String explanation, @Nullable Throwable cause) {
-        String request = call.request().method() + " " + call.request().url().redact();
-        return history.createFailure(request, service, reason, explanation, cause);
+        return history.createFailure(describe(call), service, reason, explanation, cause);
+    }
+
+    /** Returns the method and the redacted URL of {@code call}, for messages. */
+    public static String describe(Call call) {
+        return call.request().method() + " " + call.request().url().redact();
     }
 
     /** Returns the target service of the call, or null if it is not known yet. */
