@@ -35,7 +35,7 @@ public final class RetryLimits {
     private volatile int timeouts;
 
     /** The kinds of attempts that the limits distinguish. */
-    public enum Attempt {
+    public enum RetryType {
         RETRY,
         /** A retry after a failure that hits many calls together, such as a crash or an overload. */
         BURST_RETRY,
@@ -71,14 +71,14 @@ public final class RetryLimits {
     }
 
     /** Asks for permission to send an attempt. Returns the limit that forbids the attempt, or null if there is none. */
-    public @Nullable Limit acquirePermission(Selection selection, Attempt attempt) {
-        if ((timeouts > 0 || attempt == Attempt.HEDGE) && !throttle().allowsRetry()) {
+    public @Nullable Limit acquirePermission(Selection selection, RetryType type) {
+        if ((timeouts > 0 || type == RetryType.HEDGE) && !throttle().allowsRetry()) {
             return reportLimit(Limit.THROTTLE);
         }
         if (InternalLoadBalancer.isFailingEverywhere(selection)) {
             return reportLimit(Limit.SUPPRESSION);
         }
-        return budget().acquire(attempt == Attempt.BURST_RETRY) ? null : reportLimit(Limit.BUDGET);
+        return budget().acquire(type == RetryType.BURST_RETRY) ? null : reportLimit(Limit.BUDGET);
     }
 
     /** Gives back the permission for an attempt that was not sent. */

@@ -177,10 +177,10 @@ class DelegatedCallTest extends DelegatedCallFixture {
     @Test
     void onlyTheFirstResultCounts() throws IOException {
         DelegatedAttempt attempt = call().startFirstAttempt();
-        attempt.onReply();
+        attempt.assumeSuccessIfUnreported();
         attempt.failed(AttemptFailure.CANCELLED, REFUSED);
         attempt.failed(AttemptFailure.NOT_SENT, REFUSED);
-        attempt.onReply();
+        attempt.assumeSuccessIfUnreported();
         attempt.close();
 
         assertThat(attempts).extracting(CallAttemptEvent::outcome).containsExactly(Outcome.SUCCESS);

@@ -33,7 +33,7 @@ class DelegatedRetriesTest extends DelegatedCallFixture {
         DelegatedAttempt first = call.startFirstAttempt();
         DelegatedAttempt second = nextAttempt(call, fail(first, AttemptFailure.NOT_SENT));
         DelegatedAttempt third = nextAttempt(call, fail(second, AttemptFailure.NOT_SENT));
-        third.onReply();
+        third.assumeSuccessIfUnreported();
         third.close();
 
         assertThat(List.of(first, second, third))

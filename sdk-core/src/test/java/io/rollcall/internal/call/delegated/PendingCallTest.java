@@ -63,7 +63,7 @@ class PendingCallTest extends DelegatedCallFixture {
 
         replies.get(0).completeExceptionally(new SocketTimeoutException("late"));
 
-        assertThat(call.handle((reply, failure) -> failure).join())
+        assertThat(call.handle((reply, failure) -> failure).getNow(null))
                 .isInstanceOf(SocketTimeoutException.class)
                 .hasCauseInstanceOf(ServiceCallException.class)
                 .hasMessageContainingAll("late", "the limit of attempts (1)");
@@ -96,7 +96,7 @@ class PendingCallTest extends DelegatedCallFixture {
 
         time.advance(Duration.ofSeconds(1));
 
-        assertThat(call.handle((reply, failure) -> failure).join())
+        assertThat(call.handle((reply, failure) -> failure).getNow(null))
                 .isInstanceOf(SocketTimeoutException.class)
                 .cause()
                 .isInstanceOfSatisfying(
@@ -153,7 +153,7 @@ class PendingCallTest extends DelegatedCallFixture {
             throw exception;
         });
 
-        assertThat(call.handle((reply, failure) -> failure).join()).isSameAs(exception);
+        assertThat(call.handle((reply, failure) -> failure).getNow(null)).isSameAs(exception);
         assertThat(attempts).extracting(CallAttemptEvent::outcome).containsExactly(Outcome.CANCELLED);
     }
 
@@ -165,7 +165,7 @@ class PendingCallTest extends DelegatedCallFixture {
         assertThat(call).isNotDone();
         time.advance(Duration.ofSeconds(1));
 
-        assertThat(call.handle((reply, failure) -> failure).join())
+        assertThat(call.handle((reply, failure) -> failure).getNow(null))
                 .isInstanceOf(SocketTimeoutException.class)
                 .hasCauseInstanceOf(ServiceCallException.class)
                 .hasMessageContaining("The instances of users are not known yet")
@@ -206,7 +206,7 @@ class PendingCallTest extends DelegatedCallFixture {
 
         replies.get(0).completeExceptionally(clientTimeout);
 
-        assertThat(call.handle((reply, e) -> e).join()).isSameAs(clientTimeout);
+        assertThat(call.handle((reply, e) -> e).getNow(null)).isSameAs(clientTimeout);
         assertThat(ServiceCallException.find(clientTimeout).orElseThrow().reason())
                 .isEqualTo(Reason.TIMEOUT);
     }
@@ -220,7 +220,7 @@ class PendingCallTest extends DelegatedCallFixture {
 
         replies.get(0).completeExceptionally(immutableException);
 
-        assertThat(call.handle((reply, e) -> e).join())
+        assertThat(call.handle((reply, e) -> e).getNow(null))
                 .isInstanceOf(SocketTimeoutException.class)
                 .cause()
                 .isInstanceOf(ServiceCallException.class)

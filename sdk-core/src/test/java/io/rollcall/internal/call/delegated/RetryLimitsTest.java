@@ -147,7 +147,7 @@ class RetryLimitsTest extends DelegatedCallFixture {
 
     private @Nullable Limit findHedgeLimit() {
         try (Selection selection = balancer.select(RequestContext.empty())) {
-            return new RetryLimits(balancer, event -> {}).acquirePermission(selection, RetryLimits.Attempt.HEDGE);
+            return new RetryLimits(balancer, event -> {}).acquirePermission(selection, RetryLimits.RetryType.HEDGE);
         }
     }
 

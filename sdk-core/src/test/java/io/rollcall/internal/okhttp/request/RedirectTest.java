@@ -137,7 +137,7 @@ class RedirectTest {
 
         assertThatThrownBy(() -> call(get("http://" + authority(otherHost) + "/?token=secret")))
                 .isInstanceOf(ProtocolException.class)
-                .hasMessageContaining("is not a service, so it may not redirect to the service orders")
+                .hasMessageContaining("is an external host, so it may not redirect to the service orders")
                 .hasMessageNotContaining("secret");
         assertThat(attempts).isEmpty();
     }
