@@ -18,6 +18,7 @@ import io.rollcall.testing.LongTimeouts;
 import io.rollcall.testing.RecordingObserver;
 import java.io.IOException;
 import java.net.ConnectException;
+import java.net.ProtocolException;
 import java.net.SocketException;
 import java.time.Duration;
 import java.util.List;
@@ -93,6 +94,23 @@ class AttemptReportsTest {
                                 : respond(attempt, 200, Map.of()));
 
         assertThat(status).isEqualTo(200);
+    }
+
+    @Test
+    void listsAttemptThatSenderReportedWithoutCause() {
+        AtomicInteger attempts = new AtomicInteger();
+
+        assertThatThrownBy(() -> rollcall.service("orders").call(GET, attempt -> {
+                    if (attempts.incrementAndGet() > 1) {
+                        throw new ProtocolException("Unexpected status line");
+                    }
+                    attempt.failed(AttemptFailure.REJECTED, null);
+                    return null;
+                }))
+                .isInstanceOfSatisfying(
+                        ServiceCallException.class,
+                        e -> assertThat(e.attempts()).hasSize(2))
+                .hasMessageContaining("an invalid response is not retried");
     }
 
     @Test

@@ -9,7 +9,7 @@ package io.rollcall.http;
  */
 public enum PortInUrl {
     /**
-     * Treats a URL with a port as a plain host and port. The host is resolved through DNS, and the call is not
+     * Treats a URL with a port as an external host. The host is resolved through DNS, and the call is not
      * load-balanced. If the DNS lookup fails, the exception explains how to enable load balancing. The scheme's default
      * port (80 or 443) is treated as no port.
      */

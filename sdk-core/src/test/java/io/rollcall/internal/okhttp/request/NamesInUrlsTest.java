@@ -107,7 +107,7 @@ class NamesInUrlsTest {
 
         assertThatThrownBy(() -> get("http://user-service:8080/x"))
                 .isInstanceOf(UnknownHostException.class)
-                .hasMessage("user-service: the URL has a port (8080), so it is a plain host:port and not a"
+                .hasMessage("user-service: the URL has a port (8080), so it names an external host and not a"
                         + " service. Next: call http://user-service/ to have the service balanced, or build with"
                         + " portInUrl(PortInUrl.IGNORE).");
         assertThatThrownBy(() -> get("http://no.where:8080/x")).hasMessage("no.where: not in DNS");
