@@ -84,6 +84,28 @@ class CallFailureTest {
     }
 
     @Test
+    void requestToTokenServerDoesNotMarkRefusedPostAsProcessed() {
+        users.start().close();
+        try (HttpInstance tokenServer = HttpInstance.start("tokens", "t-1")) {
+            Request tokenRequest = new Request.Builder().url("http://" + tokenServer.instance().build().authority()).build();
+            OkHttpClient.Builder client = users.client().newBuilder();
+            client.interceptors().add(0, chain -> {
+                try {
+                    return chain.proceed(chain.request());
+                } catch (IOException e) {
+                    chain.proceed(tokenRequest).close();
+                    return chain.proceed(chain.request());
+                }
+            });
+
+            ServiceCallException failure = failureOf(client.build().newCall(TestedService.post("order")));
+
+            assertThat(failure.attempts()).map(ServiceCallException.Attempt::outcome).containsExactly(Outcome.CONNECTION_REFUSED, Outcome.CONNECTION_REFUSED);
+            assertThat(failure.mayHaveBeenProcessed()).isFalse();
+        }
+    }
+
+    @Test
     void okHttpsCallTimeoutKeepsItsTypeAndCarriesDetails() {
         users.startHanging();
         Call call = users.client().newCall(TestedService.post("order"));
