@@ -87,7 +87,9 @@ class CallFailureTest {
     void requestToTokenServerDoesNotMarkRefusedPostAsProcessed() {
         users.start().close();
         try (HttpInstance tokenServer = HttpInstance.start("tokens", "t-1")) {
-            Request tokenRequest = new Request.Builder().url("http://" + tokenServer.instance().build().authority()).build();
+            Request tokenRequest = new Request.Builder()
+                    .url("http://" + tokenServer.instance().build().authority())
+                    .build();
             OkHttpClient.Builder client = users.client().newBuilder();
             client.interceptors().add(0, chain -> {
                 try {
@@ -100,7 +102,9 @@ class CallFailureTest {
 
             ServiceCallException failure = failureOf(client.build().newCall(TestedService.post("order")));
 
-            assertThat(failure.attempts()).map(ServiceCallException.Attempt::outcome).containsExactly(Outcome.CONNECTION_REFUSED, Outcome.CONNECTION_REFUSED);
+            assertThat(failure.attempts())
+                    .map(ServiceCallException.Attempt::outcome)
+                    .containsExactly(Outcome.CONNECTION_REFUSED, Outcome.CONNECTION_REFUSED);
             assertThat(failure.mayHaveBeenProcessed()).isFalse();
         }
     }

@@ -1,11 +1,11 @@
 package io.rollcall.internal.okhttp.caller;
 
-import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.rollcall.call.Deadline;
 import io.rollcall.http.ServiceCallException;
 import io.rollcall.http.ServiceCallException.Reason;
 import io.rollcall.internal.call.CallHistory;
 import io.rollcall.time.TimeSource;
+import java.util.concurrent.atomic.AtomicBoolean;
 import okhttp3.Call;
 import okhttp3.EventListener;
 import okhttp3.Interceptor;
@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class CallerTag {
     private final CallHistory history = new CallHistory();
+    private final AtomicBoolean attempted = new AtomicBoolean();
     private final long startNanos;
     private final Deadline deadline;
     private volatile @Nullable String service;
@@ -26,9 +27,6 @@ public final class CallerTag {
     private volatile @Nullable String bulkheadName;
     private volatile @Nullable Reason abortReason;
     private @Nullable EventListener listener;
-
-    @GuardedBy("this")
-    private boolean attempted;
 
     private CallerTag(long startNanos, Deadline deadline) {
         this.startNanos = startNanos;
@@ -143,9 +141,7 @@ public final class CallerTag {
     }
 
     /** Returns true on the first invocation and false afterwards. */
-    public synchronized boolean claimFirstAttempt() {
-        boolean isFirst = !attempted;
-        attempted = true;
-        return isFirst;
+    public boolean claimFirstAttempt() {
+        return !attempted.getAndSet(true);
     }
 }
