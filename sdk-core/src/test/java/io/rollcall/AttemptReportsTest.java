@@ -1,5 +1,6 @@
 package io.rollcall;
 
+import static io.rollcall.testing.process.GarbageCollection.collectGarbage;
 import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -11,16 +12,19 @@ import io.rollcall.call.CallRequest;
 import io.rollcall.event.InstrumentationListener;
 import io.rollcall.http.RollcallHeaders;
 import io.rollcall.http.ServiceCallException;
+import io.rollcall.internal.call.ManagedAttempt;
 import io.rollcall.model.Outcome;
 import io.rollcall.model.ServiceInstance;
 import io.rollcall.testing.HttpInstance;
 import io.rollcall.testing.LongTimeouts;
 import io.rollcall.testing.RecordingObserver;
 import java.io.IOException;
+import java.lang.ref.Reference;
 import java.net.ConnectException;
 import java.net.ProtocolException;
 import java.net.SocketException;
 import java.time.Duration;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -28,9 +32,11 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the effects of what an application's own client reports about its attempts. */
 class AttemptReportsTest {
@@ -114,6 +120,18 @@ class AttemptReportsTest {
     }
 
     @Test
+    void offersShorterRetryAfterOfEarlierAttempt() throws IOException {
+        Iterator<String> delays = List.of("2", "30").iterator();
+
+        CallAttempt lastAttempt = rollcall.service("orders").call(GET, attempt -> {
+            respond(attempt, 503, Map.of("Retry-After", delays.next()));
+            return attempt;
+        });
+
+        assertThat(lastAttempt.shorterRetryAfter()).isEqualTo("2");
+    }
+
+    @Test
     void responseResetsCountOfLostConnections() throws IOException {
         for (int i = 0; i < 3; i++) {
             loseConnection();
@@ -150,10 +168,47 @@ class AttemptReportsTest {
     }
 
     @Test
-    void asynchronousPostFailsIfTargetOfRedirectIsDown() {
-        CompletableFuture<String> reply = users.callAsync(
-                POST,
-                attempt -> CompletableFuture.failedFuture(new ConnectException("Connection refused: 10.0.0.9:80")));
+    void countsBytesOfRequestWhoseRedirectFailed() {
+        assertThatThrownBy(() -> users.call(POST, attempt -> {
+                    attempt.keepOpen();
+                    attempt.transferred(42);
+                    throw new ConnectException("Connection refused: 10.0.0.9:80");
+                }))
+                .isInstanceOf(ServiceCallException.class);
+
+        assertThat(transferredBytes).hasValue(42);
+    }
+
+    @Test
+    void ignoredOutcomeDoesNotCountAgainstInstance() throws IOException {
+        users.call(POST, attempt -> {
+            ((ManagedAttempt) attempt).ignoreOutcome();
+            return respond(attempt, 500, Map.of());
+        });
+
+        assertThat(outcomes).containsExactly(Outcome.CANCELLED);
+    }
+
+    @Test
+    @Tag("extended")
+    void leakedResponseEndsAttemptThatIsStillReachable() throws IOException {
+        ManagedAttempt attempt = (ManagedAttempt) openResponse();
+        attempt.detectLeakOf(new Object());
+
+        await().until(() -> {
+            collectGarbage();
+            rollcall.service("orders").call(GET, other -> respond(other, 404, Map.of()));
+            return outcomes.contains(Outcome.SUCCESS);
+        });
+
+        Reference.reachabilityFence(attempt);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"Connection refused: 10.0.0.9:80", "Connection refused"})
+    void asynchronousPostFailsIfTargetOfRedirectIsDown(String message) {
+        CompletableFuture<String> reply =
+                users.callAsync(POST, attempt -> CompletableFuture.failedFuture(new ConnectException(message)));
 
         assertThat(reply)
                 .failsWithin(AWAIT_TIMEOUT)

@@ -22,7 +22,7 @@ class EndedRegistrationsTest extends RegistrarFixture {
     }
 
     private void closeDuringOutage(Consumer<LeaseLoop> close, ServiceInstance... instances) {
-        registry.setLease(Duration.ofHours(1), ofSeconds(10));
+        registry.setLease(Duration.ofHours(1), ofSeconds(5));
         List<LeaseLoop> loops = Stream.of(instances).map(this::register).toList();
         time.advance(ofSeconds(1));
         registry.failWith(Kind.UNAVAILABLE);
@@ -40,7 +40,7 @@ class EndedRegistrationsTest extends RegistrarFixture {
     @Tag("F05")
     void removesClosedInstanceAfterOutage() {
         closeDuringOutage(orders(), orders().toBuilder().id("o-2").build());
-        assertThat(countRequestsInOneMinute()).as("one attempt per heartbeat").isBetween(5, 7);
+        assertThat(countRequestsInOneMinute()).as("one attempt per heartbeat").isBetween(11, 13);
 
         registry.heal();
         time.advance(ofSeconds(11));
@@ -80,6 +80,18 @@ class EndedRegistrationsTest extends RegistrarFixture {
 
         assertThat(countRequestsInOneMinute()).isZero();
         assertThat(registry.released()).hasSize(1);
+    }
+
+    @Test
+    void relayCanRemoveForwardedInstanceLater() {
+        List<LeaseLoop> loops = new ArrayList<>();
+        closeDuringOutage(loops::add, orders());
+        loops.get(0).abandon();
+        registry.heal();
+
+        loops.get(0).removeAgain();
+
+        assertThat(registry.registered()).isEmpty();
     }
 
     @Test

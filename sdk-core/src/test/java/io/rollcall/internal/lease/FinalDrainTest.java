@@ -129,6 +129,7 @@ class FinalDrainTest extends RegistrarFixture {
         LeaseLoop loop = register(orders());
 
         loop.startFinalDrain();
+        assertThat(registry.registered()).extracting(ServiceInstance::status).containsExactly(InstanceStatus.DRAINING);
         time.advance(ofSeconds(100));
         loop.update(instance -> instance.weight(7).status(InstanceStatus.UP));
 
@@ -136,6 +137,17 @@ class FinalDrainTest extends RegistrarFixture {
                 .singleElement()
                 .returns(7, ServiceInstance::weight)
                 .returns(InstanceStatus.DRAINING, ServiceInstance::status);
+    }
+
+    @Test
+    void staysDownIfReturnToUpIsPrevented() {
+        LeaseLoop loop = register(orders());
+        loop.setStatus(InstanceStatus.DOWN);
+
+        loop.preventReturnToUp();
+        loop.setStatus(InstanceStatus.UP);
+
+        assertThat(registry.registered()).extracting(ServiceInstance::status).containsExactly(InstanceStatus.DOWN);
     }
 
     @Test

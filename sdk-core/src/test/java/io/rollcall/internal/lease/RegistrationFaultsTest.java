@@ -165,6 +165,23 @@ class RegistrationFaultsTest extends RegistrarFixture {
     }
 
     @Test
+    void closingDuringDetectionOfHostSendsNothing() {
+        ownAddress = () -> {
+            throw new IllegalStateException("host: none was found");
+        };
+        LeaseLoop loop = register(ServiceInstance.named("orders").port(8080).build());
+        ownAddress = () -> {
+            loop.closeAsync();
+            return "192.0.2.7";
+        };
+
+        time.advance(ofSeconds(60));
+
+        assertThat(events).containsExactly("REGISTERING → CLOSED");
+        assertThat(registry.requestKinds()).isEmpty();
+    }
+
+    @Test
     @Tag("F08")
     void registersAgainAfterRegistryIsEmptied() {
         LeaseLoop loop = register(orders());
@@ -192,6 +209,9 @@ class RegistrationFaultsTest extends RegistrarFixture {
         time.advance(ofSeconds(110));
 
         assertThat(registry.requestKinds()).filteredOn(kind -> kind == REGISTER).hasSize(2);
+        assertThat(registry.requestKinds().lastIndexOf(REGISTER))
+                .as("after the tenth heartbeat")
+                .isEqualTo(11);
     }
 
     @Test

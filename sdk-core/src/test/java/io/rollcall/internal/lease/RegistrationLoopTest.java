@@ -19,6 +19,7 @@ import io.rollcall.testing.ScriptedRegistry.RequestKind;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -111,6 +112,21 @@ class RegistrationLoopTest extends RegistrarFixture {
     }
 
     @Test
+    void updateIsAppliedAgainIfAnotherUpdateCameFirst() {
+        LeaseLoop loop = register(orders());
+
+        loop.update(instance -> {
+            loop.update(other -> other.weight(7));
+            instance.metadata("colour", "green");
+        });
+
+        assertThat(registry.registered())
+                .singleElement()
+                .returns(7, ServiceInstance::weight)
+                .returns("green", instance -> instance.metadata("colour"));
+    }
+
+    @Test
     void updateRejectsAnotherIdentity() {
         LeaseLoop loop = register(orders());
 
@@ -135,6 +151,17 @@ class RegistrationLoopTest extends RegistrarFixture {
 
         assertThat(registry.requestKinds()).containsExactly(REGISTER, RENEW, DEREGISTER);
         assertThat(registry.requestTimes().get(2)).isEqualTo(ofSeconds(2));
+        assertThat(loop.state()).isEqualTo(State.CLOSED);
+        assertThat(registry.registered()).isEmpty();
+    }
+
+    @Test
+    void deregistersWithoutDelayIfSchedulerWasShutDownFirst() {
+        LeaseLoop loop = register(orders());
+        time.shutdownNow();
+
+        loop.closeAsync();
+
         assertThat(loop.state()).isEqualTo(State.CLOSED);
         assertThat(registry.registered()).isEmpty();
     }
@@ -209,6 +236,25 @@ class RegistrationLoopTest extends RegistrarFixture {
         failFast.advanceAfterNextRequest(LeaseLoop.FAIL_FAST_TIMEOUT);
 
         assertThat(failFast.register(orders()).isUp()).isTrue();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"UNAUTHORIZED, 0", "UNAVAILABLE, 10"})
+    void failFastGivesUpWithinItsTimeout(Kind kind, int seconds) {
+        RegistrarFixture failFast = fixtureWith(new RegistrationConfig(null, ofSeconds(1), ofSeconds(5), true));
+        failFast.registry.failWith(kind);
+        AtomicBoolean hasGivenUp = new AtomicBoolean();
+        failFast.ioExecutor = task -> {
+            failFast.ioExecutor = Runnable::run;
+            task.run();
+            failFast.time.advance(ofSeconds(seconds));
+            hasGivenUp.set(
+                    failFast.registrar.registrations().get(0).whenFirstResult().isDone());
+        };
+
+        assertThatThrownBy(() -> failFast.register(orders())).hasMessage("scripted " + kind);
+
+        assertThat(hasGivenUp).isTrue();
     }
 
     @Test

@@ -75,6 +75,7 @@ class SuccessionTest extends RegistrarFixture {
         time.advance(ofSeconds(11));
 
         assertThat(replacedLoop.state()).isEqualTo(State.SUPERSEDED);
+        assertThat(registry.requestKinds()).containsExactly(RequestKind.REGISTER, RequestKind.RENEW);
         assertThat(registry.registered()).containsExactly(newerEntry);
     }
 

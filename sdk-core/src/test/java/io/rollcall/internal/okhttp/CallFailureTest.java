@@ -43,6 +43,8 @@ import okio.Okio;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the client-specific details that a failed call reports. */
 class CallFailureTest {
@@ -119,6 +121,51 @@ class CallFailureTest {
 
         assertThat(thrown).isInstanceOf(InterruptedIOException.class).hasMessage("timeout");
         assertThat(ServiceCallException.find(thrown).orElseThrow().reason()).isEqualTo(Reason.TIMEOUT);
+    }
+
+    /** The retry gets the remaining time on the virtual clock, so its timer fires before the timer of the call. */
+    @Test
+    void okHttpsCallTimeoutDuringRetryCarriesDetails() {
+        Duration callTimeout = Duration.ofMinutes(10);
+        users.start(exchange -> {
+            time.advance(callTimeout.minusMillis(50));
+            HttpInstance.dropConnection(exchange);
+        });
+        users.startHanging();
+        OkHttpClient client =
+                users.client().newBuilder().callTimeout(callTimeout).build();
+
+        Throwable thrown = catchThrowable(client.newCall(TestedService.request().build())::execute);
+
+        assertThat(thrown).isInstanceOf(InterruptedIOException.class).hasMessage("timeout");
+        assertThat(ServiceCallException.find(thrown).orElseThrow().reason()).isEqualTo(Reason.TIMEOUT);
+    }
+
+    /** Late cancellations count against an instance, because a caller may give up on an unresponsive instance. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void longWaitCountsAgainstInstanceOnlyIfCallerIsInterrupted(boolean interrupted) {
+        Stream.of(1, 2, 3).forEach(number -> users.start());
+        OkHttpClient client = users.client()
+                .newBuilder()
+                .addNetworkInterceptor(chain -> {
+                    time.advance(Duration.ofSeconds(1));
+                    if (!interrupted) {
+                        throw new IOException("The visitor has aborted the upload.");
+                    }
+                    Thread.currentThread().interrupt();
+                    return chain.proceed(chain.request());
+                })
+                .build();
+
+        for (int i = 0; i < 30; i++) {
+            catchThrowable(client.newCall(TestedService.post("order"))::execute);
+            assertThat(Thread.interrupted()).isEqualTo(interrupted);
+        }
+
+        assertThat(users.ejections.isEmpty())
+                .as("no ejection in %s", users.ejections)
+                .isNotEqualTo(interrupted);
     }
 
     @Test

@@ -66,11 +66,13 @@ class DelegatedCallTest extends DelegatedCallFixture {
                 return closingObserver;
             }
         });
-        attempt.set(new DelegatedCall(users, CallRequest.idempotent("GET"), environment()).startFirstAttempt());
+        DelegatedCall call = new DelegatedCall(users, CallRequest.idempotent("GET"), environment());
+        attempt.set(call.startFirstAttempt());
 
         attempt.get().responded(200);
 
         assertThat(outcomes).containsExactly(Outcome.SUCCESS);
+        assertThat(call.outgoingCalls().isAnyRunning()).isFalse();
     }
 
     @Test

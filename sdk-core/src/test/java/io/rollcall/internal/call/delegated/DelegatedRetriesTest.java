@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests which attempts are retried. */
 class DelegatedRetriesTest extends DelegatedCallFixture {
@@ -199,12 +200,14 @@ class DelegatedRetriesTest extends DelegatedCallFixture {
         assertThat(inFlight()).isZero();
     }
 
-    @Test
-    void retriesSoleInstanceAfterRetryAfter() throws IOException {
+    @ParameterizedTest
+    @ValueSource(ints = {500, 503})
+    void retriesSoleInstanceAfterRetryAfter(int status) throws IOException {
+        setRetryPolicy(retry -> retry.onStatus(500, 503));
         setInstanceCount(1);
         DelegatedCall call = call();
         DelegatedAttempt attempt = call.startFirstAttempt();
-        attempt.responded(503, Map.of("Retry-After", "1")::get);
+        attempt.responded(status, Map.of("Retry-After", "1")::get);
 
         RetryDecision decision = call.decideRetry(attempt);
 

@@ -9,6 +9,7 @@ import io.rollcall.event.CallAttemptEvent;
 import io.rollcall.event.CallAttemptEvent.Kind;
 import io.rollcall.http.ServiceCallException;
 import io.rollcall.http.ServiceCallException.Reason;
+import io.rollcall.internal.call.shared.CallEnvironment;
 import io.rollcall.model.Outcome;
 import io.rollcall.registry.RegistryException;
 import java.io.Closeable;
@@ -196,6 +197,33 @@ class PendingCallTest extends DelegatedCallFixture {
                 .containsOnly(Reason.CLOSED);
         assertThat(replies.get(0)).isCancelled();
         assertThat(inFlight()).isZero();
+    }
+
+    @Test
+    void callThatStartsAfterClosingDoesNotWaitForItsTimer() {
+        setPolicy(policy -> policy.timeout(Duration.ofSeconds(1)));
+        DelegatedCall delegatedCall = call();
+        delegatedCall.outgoingCalls().close();
+
+        PendingCall<Object> call = new PendingCall<>(delegatedCall, this::send).start(null);
+
+        assertThat(call.handle((reply, e) -> e).getNow(null))
+                .isInstanceOfSatisfying(
+                        ServiceCallException.class, e -> assertThat(e.reason()).isEqualTo(Reason.CLOSED));
+    }
+
+    @Test
+    void failedAttemptIsNoSuccessIfCallIsCancelledDuringProbe() {
+        idempotent = false;
+        CallEnvironment defaults = environment();
+        CallEnvironment stalledProbes = CallEnvironment.of(defaults.runtime(), task -> {}, defaults.config());
+        PendingCall<Object> call = new PendingCall<>(call(stalledProbes), this::send).start(null);
+        replies.get(0).completeExceptionally(REFUSED);
+
+        call.cancel(true);
+
+        assertThat(attempts).extracting(CallAttemptEvent::outcome).doesNotContain(Outcome.SUCCESS);
+        assertThat(replies).hasSize(1);
     }
 
     @Test

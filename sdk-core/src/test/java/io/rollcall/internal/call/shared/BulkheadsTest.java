@@ -65,10 +65,12 @@ class BulkheadsTest {
 
     @Test
     void shortQueueNeverRejectsByDefault() {
-        enterAsyncCalls("users", 2_000);
+        enterAsyncCalls("users", Bulkheads.MAX_ASYNC_CALLS + Bulkheads.LONG_QUEUE_SIZE - 1);
         time.advance(Duration.ofHours(1));
 
-        assertThat(enterAsyncCalls("users", 1).get(0).isRejected()).isFalse();
+        assertThat(enterAsyncCalls("users", 2))
+                .map(Bulkheads.Ticket::isRejected)
+                .containsExactly(false, true);
     }
 
     @Test
@@ -122,6 +124,7 @@ class BulkheadsTest {
 
         try (Bulkheads.Scope outer = bulkheads.sharePermit("a", singlePermit);
                 Bulkheads.Scope inner = bulkheads.sharePermit("b", singlePermit)) {
+            bulkheads.sharePermit("c", singlePermit).close();
             assertThat(bulkheads.enterBlocking("a", singlePermit).isAdmitted()).isTrue();
             assertThat(bulkheads.enterBlocking("c", singlePermit).isRejected()).isTrue();
             assertThat(bulkheads.enter("a", singlePermit).isRejected()).isTrue();

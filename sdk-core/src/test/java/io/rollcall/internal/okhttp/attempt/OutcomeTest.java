@@ -2,9 +2,11 @@ package io.rollcall.internal.okhttp.attempt;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
 import com.sun.net.httpserver.HttpHandler;
+import io.rollcall.http.ServiceCallException;
 import io.rollcall.internal.okhttp.BalancedClients;
 import io.rollcall.internal.okhttp.CallRuntime;
 import io.rollcall.internal.okhttp.TestedService;
@@ -82,9 +84,11 @@ class OutcomeTest {
                 .callTimeout(Duration.ofSeconds(2))
                 .build();
 
-        assertThatThrownBy(() -> shortTimeoutClient.newCall(request()).execute())
-                .isInstanceOf(IOException.class);
+        Throwable thrown = catchThrowable(shortTimeoutClient.newCall(request())::execute);
 
+        assertThat(ServiceCallException.find(thrown).orElseThrow().attempts())
+                .map(ServiceCallException.Attempt::outcome)
+                .containsExactly(Outcome.TIMEOUT);
         assertThat(outcomes).containsExactly(Outcome.TIMEOUT);
     }
 
