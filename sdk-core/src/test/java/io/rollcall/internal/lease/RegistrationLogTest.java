@@ -12,7 +12,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 
-/** Tests that each reason for which an instance gets no calls is logged, and only once. */
+/** Tests the warnings that explain why an instance gets no calls. */
 @Isolated("reads standard error")
 class RegistrationLogTest extends RegistrarFixture {
     @AutoClose
@@ -68,6 +68,17 @@ class RegistrationLogTest extends RegistrarFixture {
         assertThat(logLines()).singleElement().asString().contains("overdue");
         assertThat(overdueEvents).hasSize(1);
         assertThat(events).endsWith("REGISTERED → LOST");
+    }
+
+    @Test
+    void warnsIfNoThreadIsAvailable() {
+        ioExecutor = task -> {
+            throw new OutOfMemoryError("unable to create native thread");
+        };
+
+        register(orders());
+
+        assertThat(log.text()).contains("no thread is available", "unable to create native thread");
     }
 
     @Test

@@ -121,6 +121,7 @@ class BrokenPreviewTest {
             }
 
             assertThat(users.ejections).containsExactly("u-2 no connection could be made");
+            assertThat(users.servers.get(1).requests()).hasSize(3);
         }
     }
 

@@ -30,6 +30,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.Executor;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -86,13 +87,17 @@ abstract class DelegatedCallFixture {
     }
 
     CallEnvironment environment() {
+        return environment(Runnable::run);
+    }
+
+    CallEnvironment environment(Executor background) {
         SdkRuntime runtime = new SdkRuntime(time, Randomness.seeded(7), time, Runnable::run, Runnable::run);
         CallConfig config = CallConfig.defaults(Thread::new)
                 .withAttemptListener(attempts::add)
                 .withSuspensionListener(suspensions::add)
                 .withObserver(CallObservers.of(observers))
                 .withCircuitBreaker(breaker == null ? null : new CircuitBreakers(breaker, Map.of(), null));
-        return CallEnvironment.of(runtime, Runnable::run, config);
+        return CallEnvironment.of(runtime, background, config);
     }
 
     void setRetryPolicy(UnaryOperator<RetryPolicy.Builder> settings) {

@@ -10,6 +10,7 @@ import io.rollcall.event.CallAttemptEvent.Kind;
 import io.rollcall.http.RollcallHeaders;
 import io.rollcall.internal.call.RetryDecision;
 import io.rollcall.loadbalancer.Selection;
+import io.rollcall.loadbalancer.strategy.Strategies;
 import io.rollcall.model.Outcome;
 import io.rollcall.model.RequestContext;
 import java.io.IOException;
@@ -19,6 +20,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -213,6 +215,28 @@ class DelegatedRetriesTest extends DelegatedCallFixture {
 
         assertThat(decision.delay()).isEqualTo(Duration.ofSeconds(1));
         assertThat(nextSelection(decision).instance().id()).isEqualTo("u-1");
+    }
+
+    @Test
+    void sparesOverloadedInstanceUntilItsRetryAfterHasPassed() throws IOException {
+        setPolicy(policy -> policy.strategy(Strategies.roundRobin()));
+        AtomicInteger rejections = new AtomicInteger();
+
+        for (int i = 0; i < 2_000; i++) {
+            if (i == 1_000) {
+                rejections.set(0);
+            }
+            call().execute(attempt -> {
+                if (attempt.instance().id().equals("u-1")) {
+                    rejections.incrementAndGet();
+                    attempt.responded(503, Map.of("Retry-After", "300")::get);
+                }
+                return "reply";
+            });
+            time.advance(Duration.ofMillis(2)); // A pause starts only if the instance has had enough calls.
+        }
+
+        assertThat(rejections).hasValue(0);
     }
 
     @Test

@@ -5,14 +5,18 @@ import static org.assertj.core.api.Assertions.tuple;
 
 import io.rollcall.call.AttemptSender;
 import io.rollcall.call.CallAttempt;
+import io.rollcall.call.ObservedAttempt;
+import io.rollcall.call.ObservedCall;
 import io.rollcall.event.CallAttemptEvent;
 import io.rollcall.event.CallAttemptEvent.Kind;
 import io.rollcall.http.ServiceCallException;
 import io.rollcall.http.ServiceCallException.Reason;
 import io.rollcall.internal.call.shared.CallEnvironment;
 import io.rollcall.model.Outcome;
+import io.rollcall.model.ServiceInstance;
 import io.rollcall.registry.RegistryException;
 import java.io.Closeable;
+import java.io.UncheckedIOException;
 import java.net.SocketTimeoutException;
 import java.net.http.HttpTimeoutException;
 import java.time.Duration;
@@ -21,8 +25,14 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiConsumer;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests calls through a non-blocking client. */
 class PendingCallTest extends DelegatedCallFixture {
@@ -99,6 +109,7 @@ class PendingCallTest extends DelegatedCallFixture {
 
         assertThat(call.handle((reply, failure) -> failure).getNow(null))
                 .isInstanceOf(SocketTimeoutException.class)
+                .hasMessageContaining("the attempt timeout has expired")
                 .cause()
                 .isInstanceOfSatisfying(
                         ServiceCallException.class,
@@ -213,10 +224,43 @@ class PendingCallTest extends DelegatedCallFixture {
     }
 
     @Test
+    void sendsNothingIfRollcallClosesWhileAttemptStarts() {
+        AtomicReference<PendingCall<Object>> call = new AtomicReference<>();
+        observers.add(() -> (service, request, headers) -> new ObservedCall() {
+            @Override
+            public ObservedAttempt attempted(
+                    ServiceInstance instance, Kind kind, BiConsumer<String, String> headerSetter) {
+                call.get().abort();
+                return ObservedAttempt.IGNORED;
+            }
+        });
+        call.set(new PendingCall<>(call(), this::send));
+
+        assertThat(call.get().start(null)).isCompletedExceptionally();
+        assertThat(replies).isEmpty();
+        assertThat(inFlight()).isZero();
+    }
+
+    @Test
+    void closesDiscardedReplyAfterThreadsHaveStopped() {
+        Executor stoppedThreads = task -> {
+            throw new RejectedExecutionException();
+        };
+        AtomicBoolean closed = new AtomicBoolean();
+
+        new PendingCall<Closeable>(call(environment(stoppedThreads)), attempt -> {
+                    attempt.responded(503);
+                    return CompletableFuture.completedFuture(() -> closed.set(true));
+                })
+                .start(null);
+
+        assertThat(closed).isTrue();
+    }
+
+    @Test
     void failedAttemptIsNoSuccessIfCallIsCancelledDuringProbe() {
         idempotent = false;
-        CallEnvironment defaults = environment();
-        CallEnvironment stalledProbes = CallEnvironment.of(defaults.runtime(), task -> {}, defaults.config());
+        CallEnvironment stalledProbes = environment(task -> {});
         PendingCall<Object> call = new PendingCall<>(call(stalledProbes), this::send).start(null);
         replies.get(0).completeExceptionally(REFUSED);
 
@@ -226,10 +270,16 @@ class PendingCallTest extends DelegatedCallFixture {
         assertThat(replies).hasSize(1);
     }
 
-    @Test
-    void clientsOwnTimeoutKeepsItsType() {
+    static List<Exception> timeoutsOfClients() {
+        return List.of(
+                new HttpTimeoutException("request timed out"),
+                new UncheckedIOException(new SocketTimeoutException("Read timed out")));
+    }
+
+    @ParameterizedTest
+    @MethodSource("timeoutsOfClients")
+    void clientsOwnTimeoutKeepsItsType(Exception clientTimeout) {
         setRetryPolicy(retry -> retry.attempts(1));
-        HttpTimeoutException clientTimeout = new HttpTimeoutException("request timed out");
         PendingCall<Object> call = start();
 
         replies.get(0).completeExceptionally(clientTimeout);

@@ -112,6 +112,15 @@ class RetryLimitsTest extends DelegatedCallFixture {
     }
 
     @Test
+    void slowErrorsThatAreNotRetriedDoNotStopHedges() {
+        setRetryPolicy(retry -> retry.onStatus(503));
+
+        makeCalls(respond(500, 1000));
+
+        assertThat(findHedgeLimit()).isNotEqualTo(Limit.THROTTLE);
+    }
+
+    @Test
     void resumesHedgesAfterEnoughSuccesses() {
         makeCalls(timeOut(Timeout.READ));
         makeCalls(respond(200, 1));

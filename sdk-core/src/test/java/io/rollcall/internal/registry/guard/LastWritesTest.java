@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.rollcall.model.InstanceStatus;
 import io.rollcall.model.ServiceInstance;
+import io.rollcall.registry.Lease;
 import io.rollcall.registry.RegistryException;
 import io.rollcall.registry.RegistryException.Kind;
 import io.rollcall.testing.ScriptedRegistry;
@@ -43,6 +44,13 @@ class LastWritesTest {
 
         assertThat(b.requestKinds()).containsExactly(REGISTER, RENEW);
         assertThat(a.requestKinds()).containsExactly(REGISTER, REGISTER, RENEW);
+    }
+
+    @Test
+    void returnsLeaseOfNewEndpoint() {
+        b.setOperatorStatus(InstanceStatus.DOWN);
+
+        assertThat(writes.renew(b, ORDERS)).map(Lease::operatorStatus).contains(InstanceStatus.DOWN);
     }
 
     @Test
