@@ -32,7 +32,6 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -190,7 +189,6 @@ class AttemptReportsTest {
     }
 
     @Test
-    @Tag("extended")
     void leakedResponseEndsAttemptThatIsStillReachable() throws IOException {
         ManagedAttempt attempt = (ManagedAttempt) openResponse();
         attempt.detectLeakOf(new Object());
