@@ -19,6 +19,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.Proxy;
 import java.net.URI;
 import java.net.UnknownHostException;
 import java.time.Duration;
@@ -27,6 +28,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import okhttp3.Call;
 import okhttp3.Dns;
+import okhttp3.EventListener;
 import okhttp3.Interceptor;
 import okhttp3.OkHttpClient;
 import okhttp3.Protocol;
@@ -115,16 +117,34 @@ class CaughtFailureTest {
 
     /** A timeout that is shorter than the connect timeout cancels the call while it connects to a vanished host. */
     @Test
-    void probesInstanceIfCallIsCancelledBeforeItConnects() {
+    void probesInstanceIfCallIsCancelledWhileItConnects() {
         addInstance("127.0.0.1", closedPort.port());
 
         call(chain -> {
-            lastCall.cancel();
+            chain.call().addEventListener(new EventListener() {
+                @Override
+                public void connectStart(Call call, InetSocketAddress address, Proxy proxy) {
+                    lastCall.cancel();
+                }
+            });
             // OkHttp may replace any other reaction to a cancellation with its own exception.
             throw new UncheckedIOException(catchIOException(() -> chain.proceed(chain.request())));
         });
 
         assertOutcomes(Outcome.UNREACHABLE);
+    }
+
+    /** An interceptor may respond from a cache or a stub, for example to a hedge that has already lost. */
+    @Test
+    void ignoresCancelledCallThatNeverTriedToConnect() {
+        addInstance("127.0.0.1", closedPort.port());
+
+        call(chain -> {
+            lastCall.cancel();
+            return buildResponse(chain);
+        });
+
+        assertOutcomes(Outcome.CANCELLED);
     }
 
     @Test
@@ -225,13 +245,7 @@ class CaughtFailureTest {
     private Response react(Interceptor.Chain chain, IOException e) throws IOException {
         return switch (reaction) {
             case THROWS_UNCHECKED -> throw new UncheckedIOException(e);
-            case BUILDS_RESPONSE ->
-                new Response.Builder()
-                        .request(chain.request())
-                        .protocol(Protocol.HTTP_1_1)
-                        .code(200)
-                        .message("OK")
-                        .build();
+            case BUILDS_RESPONSE -> buildResponse(chain);
             case CALLS_OTHER_HOST ->
                 chain.proceed(new Request.Builder()
                         .url(urlOf(FALLBACK_HOST) + "/fallback")
@@ -239,13 +253,22 @@ class CaughtFailureTest {
         };
     }
 
+    private static Response buildResponse(Interceptor.Chain chain) {
+        return new Response.Builder()
+                .request(chain.request())
+                .protocol(Protocol.HTTP_1_1)
+                .code(200)
+                .message("OK")
+                .build();
+    }
+
     private static String urlOf(HttpInstance server) {
         return "http://" + server.instance().build().authority();
     }
 
     private void assertOutcomes(Outcome... outcomes) {
-        await().untilAsserted(() ->
-                assertThat(users.attempts).map(CallAttemptEvent::outcome).containsExactly(outcomes));
+        await().until(() -> users.attempts.size() >= outcomes.length);
+        assertThat(users.attempts).map(CallAttemptEvent::outcome).containsExactly(outcomes);
         assertThat(users.inFlight()).isZero();
     }
 }
