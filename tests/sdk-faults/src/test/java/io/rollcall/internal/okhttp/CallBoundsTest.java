@@ -16,6 +16,8 @@ import io.rollcall.time.TimeSource;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Proxy;
 import java.net.ServerSocket;
 import java.net.URI;
 import java.net.http.HttpRequest;
@@ -29,7 +31,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.UnaryOperator;
 import okhttp3.Call;
+import okhttp3.EventListener;
+import okhttp3.Interceptor;
 import okhttp3.OkHttpClient;
+import okhttp3.Protocol;
 import okhttp3.Response;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
@@ -214,9 +219,13 @@ class CallBoundsTest {
                     .build());
             CompletableFuture<Throwable> failure = new CompletableFuture<>();
             AtomicBoolean interrupted = new AtomicBoolean();
+            OkHttpClient client = users.client()
+                    .newBuilder()
+                    .addInterceptor(CallBoundsTest::proceedAndAwaitConnectFailure)
+                    .build();
             Thread caller = new Thread(() -> {
-                Throwable thrown = catchThrowable(() ->
-                        users.client().newCall(TestedService.request().build()).execute());
+                Throwable thrown =
+                        catchThrowable(client.newCall(TestedService.request().build())::execute);
                 interrupted.set(Thread.currentThread().isInterrupted());
                 failure.complete(thrown);
             });
@@ -228,6 +237,23 @@ class CallBoundsTest {
             assertThat(failure).succeedsWithin(AWAIT_TIMEOUT).isInstanceOf(InterruptedIOException.class);
             assertThat(interrupted).isTrue();
             assertThat(users.outcomes).containsExactly(Outcome.CANCELLED);
+        }
+    }
+
+    /** After an interrupt, OkHttp aborts the connect on another thread, which reports a failure sooner or later. */
+    private static Response proceedAndAwaitConnectFailure(Interceptor.Chain chain) throws IOException {
+        CompletableFuture<Void> connectFailure = new CompletableFuture<>();
+        chain.call().addEventListener(new EventListener() {
+            @Override
+            public void connectFailed(
+                    Call call, InetSocketAddress address, Proxy proxy, Protocol protocol, IOException e) {
+                connectFailure.complete(null);
+            }
+        });
+        try {
+            return chain.proceed(chain.request());
+        } finally {
+            connectFailure.join();
         }
     }
 
