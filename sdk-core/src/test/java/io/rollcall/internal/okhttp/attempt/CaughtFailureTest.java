@@ -31,7 +31,6 @@ import okhttp3.Dns;
 import okhttp3.EventListener;
 import okhttp3.Interceptor;
 import okhttp3.OkHttpClient;
-import okhttp3.Protocol;
 import okhttp3.Request;
 import okhttp3.Response;
 import org.junit.jupiter.api.AutoClose;
@@ -141,7 +140,7 @@ class CaughtFailureTest {
 
         call(chain -> {
             lastCall.cancel();
-            return buildResponse(chain);
+            return TestedService.stubResponse(chain);
         });
 
         assertOutcomes(Outcome.CANCELLED);
@@ -245,21 +244,12 @@ class CaughtFailureTest {
     private Response react(Interceptor.Chain chain, IOException e) throws IOException {
         return switch (reaction) {
             case THROWS_UNCHECKED -> throw new UncheckedIOException(e);
-            case BUILDS_RESPONSE -> buildResponse(chain);
+            case BUILDS_RESPONSE -> TestedService.stubResponse(chain);
             case CALLS_OTHER_HOST ->
                 chain.proceed(new Request.Builder()
                         .url(urlOf(FALLBACK_HOST) + "/fallback")
                         .build());
         };
-    }
-
-    private static Response buildResponse(Interceptor.Chain chain) {
-        return new Response.Builder()
-                .request(chain.request())
-                .protocol(Protocol.HTTP_1_1)
-                .code(200)
-                .message("OK")
-                .build();
     }
 
     private static String urlOf(HttpInstance server) {

@@ -86,6 +86,7 @@ class OutcomeTest {
 
         Throwable thrown = catchThrowable(shortTimeoutClient.newCall(request())::execute);
 
+        assertThat(thrown).isInstanceOf(IOException.class);
         assertThat(ServiceCallException.find(thrown).orElseThrow().attempts())
                 .map(ServiceCallException.Attempt::outcome)
                 .containsExactly(Outcome.TIMEOUT);

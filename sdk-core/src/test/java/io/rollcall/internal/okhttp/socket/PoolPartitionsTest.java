@@ -17,7 +17,6 @@ import java.util.stream.IntStream;
 import okhttp3.ConnectionPool;
 import okhttp3.Interceptor;
 import okhttp3.OkHttpClient;
-import okhttp3.Protocol;
 import okhttp3.Response;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -100,11 +99,6 @@ class PoolPartitionsTest {
         String id = requireNonNull(chain.request().tag(ServiceInstance.class)).id();
         poolsByInstance.putIfAbsent(id, chain.getConnectionPool());
         assertThat(chain.getConnectionPool()).as("the pool of %s", id).isSameAs(poolsByInstance.get(id));
-        return new Response.Builder()
-                .request(chain.request())
-                .protocol(Protocol.HTTP_1_1)
-                .code(200)
-                .message("OK")
-                .build();
+        return TestedService.stubResponse(chain);
     }
 }
