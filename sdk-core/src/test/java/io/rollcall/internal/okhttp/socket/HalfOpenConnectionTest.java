@@ -57,6 +57,12 @@ class HalfOpenConnectionTest {
     private static final int DEFAULT_WINDOW = 65_535;
     private static final int UPLOAD_BYTES = 20_000_000;
 
+    /**
+     * The server can complete this body only after it has acknowledged the client's window size. After a smaller body,
+     * that acknowledgment could arrive during the next request, and prove that the connection is alive.
+     */
+    private static final String LARGE_BODY = "x".repeat(DEFAULT_WINDOW + 1);
+
     private final VirtualScheduler time = new VirtualScheduler();
     private final MockWebServer server = new MockWebServer();
     private final CountDownLatch release = new CountDownLatch(1);
@@ -126,6 +132,8 @@ class HalfOpenConnectionTest {
     @Tag("F58")
     void keepsRunningCallsOnReplacedConnection() throws Exception {
         startInstance(false, policy -> policy.attemptTimeout(TIMEOUT));
+        assertThat(call("/").join()).isEqualTo("200");
+
         try (Response openResponse = client.newCall(request("/long")).execute()) {
             assertThat(openResponse.body().source().readUtf8Line()).isEqualTo("begun");
 
@@ -299,7 +307,7 @@ class HalfOpenConnectionTest {
             MockResponse.Builder response = new MockResponse.Builder();
             return request.getTarget().equals("/long")
                     ? response.body(new TwoPartBody()).build()
-                    : response.build();
+                    : response.body(LARGE_BODY).build();
         }
     }
 
