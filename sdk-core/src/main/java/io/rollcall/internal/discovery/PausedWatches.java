@@ -1,12 +1,12 @@
 package io.rollcall.internal.discovery;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.rollcall.internal.BlockingWait;
 import io.rollcall.internal.timer.CallTimer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -90,11 +90,9 @@ final class PausedWatches {
      */
     void awaitRefresh(CompletableFuture<?> stopSignal) {
         try {
-            CompletableFuture.anyOf(refresh(), stopSignal).get();
+            BlockingWait.awaitEither(refresh(), stopSignal);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-        } catch (ExecutionException e) {
-            // The stop signal has failed. The caller passed in that future and handles its failure.
         }
     }
 
