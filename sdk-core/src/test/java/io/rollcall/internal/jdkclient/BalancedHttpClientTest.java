@@ -12,7 +12,7 @@ import io.rollcall.internal.SdkRuntime;
 import io.rollcall.internal.call.BodyRecorder;
 import io.rollcall.internal.call.shared.CallConfig;
 import io.rollcall.internal.okhttp.BalancedClients;
-import io.rollcall.internal.okhttp.request.ServiceNames;
+import io.rollcall.internal.okhttp.CallRuntime;
 import io.rollcall.loadbalancer.LoadBalancer;
 import io.rollcall.loadbalancer.policy.ServicePolicy;
 import io.rollcall.loadbalancer.route.RequestMatch;
@@ -75,7 +75,7 @@ class BalancedHttpClientTest {
     private final ScheduledExecutorService scheduler = Executors.newSingleThreadScheduledExecutor();
     private final BalancedClients clients = new BalancedClients(
             service -> balancer,
-            ServiceNames.declared(Set.of()),
+            CallRuntime.names(),
             new SdkRuntime(TimeSource.system(), Randomness.perThread(), scheduler, Runnable::run, Runnable::run),
             CallConfig.defaults(Thread::new).withAttemptListener(attempts::add));
     private final BalancedHttpClient client = BalancedHttpClient.wrap(clients.builtInClient());

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.rollcall.internal.SdkRuntime;
 import io.rollcall.internal.call.shared.CallConfig;
 import io.rollcall.internal.okhttp.BalancedClients;
-import io.rollcall.internal.okhttp.request.ServiceNames;
+import io.rollcall.internal.okhttp.CallRuntime;
 import io.rollcall.loadbalancer.LoadBalancer;
 import io.rollcall.random.Randomness;
 import io.rollcall.testing.HttpInstance;
@@ -23,7 +23,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import org.junit.jupiter.api.AfterEach;
@@ -42,7 +41,7 @@ class JdkBehaviourTest {
     private final ScheduledExecutorService scheduler = Executors.newSingleThreadScheduledExecutor();
     private final BalancedClients clients = new BalancedClients(
             service -> balancer,
-            ServiceNames.declared(Set.of()),
+            CallRuntime.names(),
             new SdkRuntime(TimeSource.system(), Randomness.perThread(), scheduler, Runnable::run, Runnable::run),
             CallConfig.defaults(Thread::new));
     private final HttpClient client = BalancedHttpClient.wrap(clients.builtInClient());

@@ -10,13 +10,16 @@ class LibraryTest {
     @ParameterizedTest
     @EnumSource
     void suggestedVersionsMatchBuild(Library library) {
-        assertThat(library.bom).endsWith("-bom:" + library.findJars().get(0).version());
+        assertThat(library.bom)
+                .endsWith(
+                        "-bom:" + Library.findJar(library.markerClasses.get(0)).version());
     }
 
     @ParameterizedTest
     @EnumSource
     void jarsAreNamedWithTheirPath(Library library) {
-        assertThat(library.findJars())
+        assertThat(library.markerClasses)
+                .map(Library::findJar)
                 .allSatisfy(jar -> assertThat(jar.location()).startsWith("/").endsWith(jar.version() + ".jar"));
     }
 }

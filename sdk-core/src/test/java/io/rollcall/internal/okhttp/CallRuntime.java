@@ -2,9 +2,11 @@ package io.rollcall.internal.okhttp;
 
 import io.rollcall.internal.SdkRuntime;
 import io.rollcall.internal.call.shared.CallConfig;
+import io.rollcall.internal.okhttp.request.ServiceNames;
 import io.rollcall.random.Randomness;
 import io.rollcall.testing.VirtualScheduler;
 import io.rollcall.time.TimeSource;
+import java.util.List;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadFactory;
@@ -31,6 +33,11 @@ public final class CallRuntime {
      */
     public static SdkRuntime virtual(VirtualScheduler time) {
         return new SdkRuntime(time, Randomness.seeded(7), time, Runnable::run, Runnable::run);
+    }
+
+    /** Returns the names of a client that knows only the given services, and has no registry. */
+    public static ServiceNames names(String... declaredServices) {
+        return new ServiceNames(List.of(declaredServices), List.of(), List::of, List::of);
     }
 
     /**

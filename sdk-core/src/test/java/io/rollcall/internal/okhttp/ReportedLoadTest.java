@@ -3,7 +3,6 @@ package io.rollcall.internal.okhttp;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rollcall.http.RollcallHeaders;
-import io.rollcall.internal.okhttp.request.ServiceNames;
 import io.rollcall.loadbalancer.LoadBalancer;
 import io.rollcall.loadbalancer.policy.LoadWeights;
 import io.rollcall.loadbalancer.policy.ServicePolicy;
@@ -12,7 +11,6 @@ import io.rollcall.random.Randomness;
 import io.rollcall.testing.HttpInstance;
 import java.io.IOException;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import okhttp3.Request;
 import okhttp3.Response;
@@ -28,10 +26,7 @@ class ReportedLoadTest {
         try (HttpInstance busy = startWithLoad("u-1", "40");
                 HttpInstance idle = startWithLoad("u-2", "0");
                 BalancedClients clients = new BalancedClients(
-                        service -> balancer,
-                        ServiceNames.declared(Set.of()),
-                        CallRuntime.real(),
-                        CallRuntime.config())) {
+                        service -> balancer, CallRuntime.names(), CallRuntime.real(), CallRuntime.config())) {
             balancer.update(List.of(busy.instance().build(), idle.instance().build()));
             while (busy.requests().isEmpty() || idle.requests().isEmpty()) {
                 call(clients);
@@ -58,10 +53,7 @@ class ReportedLoadTest {
                     exchange.sendResponseHeaders(200, -1);
                 });
                 BalancedClients clients = new BalancedClients(
-                        service -> balancer,
-                        ServiceNames.declared(Set.of()),
-                        CallRuntime.real(),
-                        CallRuntime.config())) {
+                        service -> balancer, CallRuntime.names(), CallRuntime.real(), CallRuntime.config())) {
             balancer.update(List.of(instance.instance().build()));
             call(clients);
 

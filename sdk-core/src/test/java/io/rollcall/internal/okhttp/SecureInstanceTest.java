@@ -10,7 +10,6 @@ import io.github.resilience4j.circuitbreaker.CircuitBreakerConfig;
 import io.rollcall.http.ServiceCallException;
 import io.rollcall.internal.call.shared.CallConfig;
 import io.rollcall.internal.call.shared.CircuitBreakers;
-import io.rollcall.internal.okhttp.request.ServiceNames;
 import io.rollcall.loadbalancer.LoadBalancer;
 import io.rollcall.model.ServiceInstance;
 import io.rollcall.testing.Certificate;
@@ -23,7 +22,6 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.X509TrustManager;
 import okhttp3.CertificatePinner;
@@ -36,8 +34,8 @@ import org.junit.jupiter.api.Test;
 
 class SecureInstanceTest {
     private final LoadBalancer balancer = LoadBalancer.of("user-service");
-    private final BalancedClients clients = new BalancedClients(
-            service -> balancer, ServiceNames.declared(Set.of()), CallRuntime.real(), CallRuntime.config());
+    private final BalancedClients clients =
+            new BalancedClients(service -> balancer, CallRuntime.names(), CallRuntime.real(), CallRuntime.config());
     private HttpInstance instance = HttpInstance.start("user-service", "plain");
 
     @AfterEach
@@ -70,7 +68,7 @@ class SecureInstanceTest {
         CallConfig config = CallRuntime.config().withCircuitBreaker(new CircuitBreakers(breaker, Map.of(), null));
 
         try (BalancedClients guardedClients =
-                new BalancedClients(service -> balancer, ServiceNames.declared(Set.of()), CallRuntime.real(), config)) {
+                new BalancedClients(service -> balancer, CallRuntime.names(), CallRuntime.real(), config)) {
             OkHttpClient client = guardedClients.newBalancedClient(plainClient(certificate));
             call(client, "http://user-service/");
             call(client, "http://user-service/");

@@ -54,7 +54,7 @@ final class HedgingScenarios {
         users.balancer.update(Users.instances(2));
         clients = new BalancedClients(
                 name -> users.balancer,
-                ServiceNames.declared(List.of()),
+                new ServiceNames(List.of(), List.of(), List::of, List::of),
                 world.runtime,
                 CallConfig.defaults(this::newPoolThread));
         call = clients.newBalancedClient(BASE_CLIENT)

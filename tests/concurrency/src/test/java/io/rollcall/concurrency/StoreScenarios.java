@@ -6,6 +6,7 @@ import io.rollcall.mock.instance.RegisteredStatus;
 import io.rollcall.mock.instance.RegistrationRequest;
 import io.rollcall.mock.instance.RejectedRequestException;
 import io.rollcall.mock.internal.store.InstanceStore;
+import io.rollcall.mock.internal.store.Origin;
 import io.rollcall.mock.internal.store.LeaseConfig;
 import io.rollcall.mock.internal.store.Snapshot;
 import io.rollcall.mock.internal.store.StoreLimits;
@@ -57,7 +58,7 @@ final class StoreScenarios {
         raceAndCheck(
                 () -> register(Users.NAME, 2),
                 () -> store.heartbeat(Users.NAME, "a", RegisteredStatus.DRAINING, 1),
-                () -> store.deregister(Users.NAME, "a", 1));
+                () -> store.deregister(Users.NAME, "a", 1, Origin.CLIENT));
         RegisteredInstance instance = store.find(Users.NAME, "a").orElse(null);
         world.check(
                 instance != null && instance.generation() == 2 && instance.status() == RegisteredStatus.UP,

@@ -7,6 +7,7 @@ import io.rollcall.mock.instance.RegisteredInstance;
 import io.rollcall.mock.instance.RegistrationRequest;
 import io.rollcall.mock.internal.store.InstanceStore;
 import io.rollcall.mock.internal.store.LeaseConfig;
+import io.rollcall.mock.internal.store.Origin;
 import io.rollcall.mock.internal.store.ServiceChanges;
 import io.rollcall.mock.internal.store.ServiceState;
 import io.rollcall.mock.internal.store.Snapshot;
@@ -196,7 +197,7 @@ class EventCursorTest {
         for (int i = 0; i < 50_000; i++) {
             int id = random.nextInt(100);
             if (random.nextInt(3) == 0) {
-                store.deregister("s", Integer.toString(id), InstanceStore.ANY_GENERATION);
+                store.deregister("s", Integer.toString(id), InstanceStore.ANY_GENERATION, Origin.CLIENT);
             } else {
                 register(id, i);
             }

@@ -46,7 +46,7 @@ class DrainedInstancesTest {
                 id -> registerAs(id, status, 2),
                 id -> assertThatThrownBy(() -> registerAs(id, status, 1)).isInstanceOf(RejectedRequestException.class),
                 id -> {
-                    store.deregister("orders", id, 2);
+                    store.deregister("orders", id, 2, Origin.CLIENT);
                     registerAs(id, status, 2);
                 });
         return requests.get(random.nextInt(requests.size()));

@@ -75,7 +75,7 @@ class InstanceStoreTest {
 
         assertThat(store.heartbeat("orders", "o-1", null, 1)).isEqualTo(UpdateResult.OLDER_GENERATION);
         assertThat(store.heartbeat("orders", "o-1", RegisteredStatus.DOWN, 1)).isEqualTo(UpdateResult.OLDER_GENERATION);
-        assertThat(store.deregister("orders", "o-1", 1)).isEqualTo(UpdateResult.OLDER_GENERATION);
+        assertThat(store.deregister("orders", "o-1", 1, Origin.CLIENT)).isEqualTo(UpdateResult.OLDER_GENERATION);
         assertThatThrownBy(() -> store.register(
                         StoreFixture.instance("orders", "o-1").generation(1).build()))
                 .isInstanceOfSatisfying(
@@ -91,7 +91,7 @@ class InstanceStoreTest {
 
         assertThat(store.heartbeat("orders", "o-1", null, 2)).isEqualTo(UpdateResult.UNKNOWN);
         assertThat(store.heartbeat("orders", "o-1", RegisteredStatus.DOWN, 2)).isEqualTo(UpdateResult.UNKNOWN);
-        assertThat(store.deregister("orders", "o-1", 2)).isEqualTo(UpdateResult.DONE);
+        assertThat(store.deregister("orders", "o-1", 2, Origin.CLIENT)).isEqualTo(UpdateResult.DONE);
     }
 
     @Test

@@ -51,7 +51,7 @@ final class StoreFixture {
     }
 
     UpdateResult remove(String service, String id) {
-        return store.deregister(service, id, InstanceStore.ANY_GENERATION);
+        return store.deregister(service, id, InstanceStore.ANY_GENERATION, Origin.CLIENT);
     }
 
     List<String> ids(String service) {

@@ -162,7 +162,7 @@ class StoreRaceTest {
             String service = "s-" + random.nextInt(4);
             String id = "i-" + random.nextInt(8);
             switch (random.nextInt(4)) {
-                case 0 -> store.deregister(service, id, InstanceStore.ANY_GENERATION);
+                case 0 -> store.deregister(service, id, InstanceStore.ANY_GENERATION, Origin.CLIENT);
                 case 1 -> store.heartbeat(service, id, RegisteredStatus.DRAINING, InstanceStore.ANY_GENERATION);
                 case 2 -> store.heartbeat(service, id, null, InstanceStore.ANY_GENERATION);
                 default -> store.register(StoreFixture.instance(service, id).build());

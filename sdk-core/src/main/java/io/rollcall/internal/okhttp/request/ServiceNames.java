@@ -1,7 +1,6 @@
 package io.rollcall.internal.okhttp.request;
 
 import java.util.Collection;
-import java.util.List;
 import java.util.function.Supplier;
 
 /**
@@ -18,10 +17,4 @@ public record ServiceNames(
         Collection<String> declared,
         Collection<String> withTlsSetting,
         Supplier<? extends Collection<String>> watched,
-        Supplier<? extends Collection<String>> registered) {
-
-    /** Returns a source that contains only the given names. */
-    public static ServiceNames declared(Collection<String> services) {
-        return new ServiceNames(services, List.of(), List::of, List::of);
-    }
-}
+        Supplier<? extends Collection<String>> registered) {}

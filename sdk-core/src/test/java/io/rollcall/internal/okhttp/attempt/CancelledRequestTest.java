@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.rollcall.http.PortInUrl;
+import io.rollcall.internal.okhttp.CallRuntime;
 import io.rollcall.internal.okhttp.request.ServiceHosts;
-import io.rollcall.internal.okhttp.request.ServiceNames;
 import io.rollcall.time.TimeSource;
 import java.io.FilterInputStream;
 import java.io.FilterOutputStream;
@@ -16,7 +16,6 @@ import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import javax.net.SocketFactory;
 import mockwebserver3.MockResponse;
@@ -52,7 +51,7 @@ class CancelledRequestTest {
         server.enqueue(new MockResponse.Builder().build());
         server.start(InetAddress.getLoopbackAddress(), 0);
         ServiceHosts hosts = new ServiceHosts(
-                ServiceNames.declared(Set.of()), host -> false, PortInUrl.DIRECT, TimeSource.system(), Runnable::run);
+                CallRuntime.names(), host -> false, PortInUrl.DIRECT, TimeSource.system(), Runnable::run);
         OkHttpClient client = new OkHttpClient.Builder()
                 .protocols(List.of(Protocol.H2_PRIOR_KNOWLEDGE))
                 .socketFactory(new SlowSocketFactory())

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.rollcall.http.ServiceCallException;
 import io.rollcall.internal.okhttp.BalancedClients;
 import io.rollcall.internal.okhttp.CallRuntime;
-import io.rollcall.internal.okhttp.request.ServiceNames;
 import io.rollcall.loadbalancer.LoadBalancer;
 import io.rollcall.loadbalancer.NoInstanceException;
 import io.rollcall.loadbalancer.policy.ServicePolicy;
@@ -41,7 +40,7 @@ class OkHttpRetryLoopTest {
             .probe(instance -> CompletableFuture.completedFuture(false))
             .build();
     private final BalancedClients clients = new BalancedClients(
-            service -> balancer, ServiceNames.declared(Set.of("a.b")), CallRuntime.real(), CallRuntime.config());
+            service -> balancer, CallRuntime.names("a.b"), CallRuntime.real(), CallRuntime.config());
     private final List<HttpInstance> servers = new ArrayList<>();
 
     @AfterEach

@@ -10,7 +10,6 @@ import io.rollcall.http.ServiceCallException;
 import io.rollcall.internal.okhttp.BalancedClients;
 import io.rollcall.internal.okhttp.CallRuntime;
 import io.rollcall.internal.okhttp.TestedService;
-import io.rollcall.internal.okhttp.request.ServiceNames;
 import io.rollcall.loadbalancer.LoadBalancer;
 import io.rollcall.loadbalancer.event.LoadBalancerListener;
 import io.rollcall.model.Outcome;
@@ -22,7 +21,6 @@ import java.io.InterruptedIOException;
 import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import okhttp3.Call;
@@ -43,8 +41,8 @@ class OutcomeTest {
             .randomness(Randomness.seeded(1))
             .listener(new EventRecorder())
             .build();
-    private final BalancedClients clients = new BalancedClients(
-            service -> balancer, ServiceNames.declared(Set.of()), CallRuntime.real(), CallRuntime.config());
+    private final BalancedClients clients =
+            new BalancedClients(service -> balancer, CallRuntime.names(), CallRuntime.real(), CallRuntime.config());
     private final CountDownLatch hangLatch = new CountDownLatch(1);
     private HttpInstance instance = HttpInstance.start("users", "u-1");
 

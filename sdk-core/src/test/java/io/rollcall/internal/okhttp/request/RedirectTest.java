@@ -31,7 +31,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import okhttp3.OkHttp;
 import okhttp3.OkHttpClient;
@@ -53,7 +52,7 @@ class RedirectTest {
     private final Map<String, LoadBalancer> balancers = Map.of("users", users, "orders", orders);
     private final BalancedClients clients = new BalancedClients(
             service -> Objects.requireNonNull(balancers.get(service)),
-            ServiceNames.declared(Set.of()),
+            CallRuntime.names(),
             CallRuntime.real(),
             CallRuntime.config()
                     .withAttemptListener(a -> attempts.add(a.instance().id() + " " + a.kind() + " " + a.outcome())));

@@ -3,8 +3,8 @@ package io.rollcall.internal.okhttp.request;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rollcall.http.PortInUrl;
+import io.rollcall.internal.okhttp.CallRuntime;
 import io.rollcall.time.TimeSource;
-import java.util.List;
 import okhttp3.HttpUrl;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class ServiceHostsTest {
     private final ServiceHosts hosts = new ServiceHosts(
-            ServiceNames.declared(List.of("billing.v2", "User-Service", "::1")),
+            CallRuntime.names("billing.v2", "User-Service", "::1"),
             host -> false,
             PortInUrl.DIRECT,
             TimeSource.system(),

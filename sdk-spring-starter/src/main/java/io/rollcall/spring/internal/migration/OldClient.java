@@ -2,7 +2,6 @@ package io.rollcall.spring.internal.migration;
 
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -30,9 +29,11 @@ public abstract class OldClient {
         UNKNOWN
     }
 
+    record Keys(List<String> applied, List<String> harmless, List<String> ignored, List<String> unsupported) {}
+
     private final String name;
     private final String starterClass;
-    private final Map<Treatment, List<String>> keys;
+    private final Keys keys;
 
     /**
      * Creates the description of a client.
@@ -41,7 +42,7 @@ public abstract class OldClient {
      * @param starterClass the name of the class that registers the application in the old starter
      * @param keys the property keys for each treatment
      */
-    OldClient(String name, String starterClass, Map<Treatment, List<String>> keys) {
+    OldClient(String name, String starterClass, Keys keys) {
         this.name = name;
         this.starterClass = starterClass;
         this.keys = keys;
@@ -52,7 +53,13 @@ public abstract class OldClient {
 
     /** Returns the property keys that have the given treatment. A key that ends with {@code .*} is a map or a list. */
     final List<String> keys(Treatment treatment) {
-        return keys.getOrDefault(treatment, List.of());
+        return switch (treatment) {
+            case APPLIED -> keys.applied();
+            case HARMLESS -> keys.harmless();
+            case IGNORED -> keys.ignored();
+            case UNSUPPORTED -> keys.unsupported();
+            case UNKNOWN -> List.of();
+        };
     }
 
     /** Returns the key that disables discovery, but not Consul Config or Nacos Config. */
