@@ -47,19 +47,19 @@ public record CallObservers(List<CallObserver> delegates, CallbackFailures failu
         public ObservedAttempt attempted(
                 ServiceInstance instance, Kind kind, @Nullable BiConsumer<String, String> headers) {
             return new CompositeAttempt(
-                    invokeAll(delegates, failures, call -> call.attempted(instance, kind, headers)),
+                    invokeAll(delegates, failures, delegate -> delegate.attempted(instance, kind, headers)),
                     failures,
                     new AtomicBoolean());
         }
 
         @Override
         public void responded(int status) {
-            notifyOnce(delegates, failures, completed, call -> call.responded(status));
+            notifyOnce(delegates, failures, completed, delegate -> delegate.responded(status));
         }
 
         @Override
         public void failed(Throwable cause) {
-            notifyOnce(delegates, failures, completed, call -> call.failed(cause));
+            notifyOnce(delegates, failures, completed, delegate -> delegate.failed(cause));
         }
     }
 
@@ -86,12 +86,12 @@ public record CallObservers(List<CallObserver> delegates, CallbackFailures failu
         }
     }
 
-    /** Applies {@code call} to each observer, and returns the results of the observers that did not throw. */
-    private static <T, R> List<R> invokeAll(List<T> delegates, CallbackFailures failures, Function<T, R> call) {
+    /** Applies {@code callback} to each observer, and returns the results of the observers that did not throw. */
+    private static <T, R> List<R> invokeAll(List<T> delegates, CallbackFailures failures, Function<T, R> callback) {
         List<R> results = new ArrayList<>(delegates.size());
         for (T delegate : delegates) {
             try {
-                results.add(call.apply(delegate));
+                results.add(callback.apply(delegate));
             } catch (RuntimeException | Error e) {
                 failures.record("An observer failed; the call continues.", delegate, e);
             }

@@ -39,12 +39,12 @@ public final class OutgoingCalls {
         completedCalls.increment();
     }
 
-    public void add(Abortable call) {
-        pendingCalls.add(call);
+    public void add(Abortable pendingCall) {
+        pendingCalls.add(pendingCall);
     }
 
-    public void remove(Abortable call) {
-        pendingCalls.remove(call);
+    public void remove(Abortable pendingCall) {
+        pendingCalls.remove(pendingCall);
     }
 
     /** Fails all incomplete calls that were started by {@code callAsync}. */

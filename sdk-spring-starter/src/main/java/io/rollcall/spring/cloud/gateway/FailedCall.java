@@ -37,7 +37,7 @@ record FailedCall(Throwable filterError, Throwable handlerError) {
 
     /** Returns the exception for the gateway's handlers. An exception that a filter has created stays unchanged. */
     static Throwable toHandlerError(ServerWebExchange exchange, Throwable thrown) {
-        FailedCall call = exchange.getAttribute(ATTRIBUTE);
-        return call != null && call.filterError == thrown ? call.handlerError : thrown;
+        FailedCall failedCall = exchange.getAttribute(ATTRIBUTE);
+        return failedCall != null && failedCall.filterError == thrown ? failedCall.handlerError : thrown;
     }
 }

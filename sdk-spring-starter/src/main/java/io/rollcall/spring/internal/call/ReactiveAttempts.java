@@ -25,13 +25,13 @@ final class ReactiveAttempts {
         return subscribe(send(attempt, sender).contextWrite(context), exchange);
     }
 
-    /** Returns the result of {@code call}. A cancellation also cancels and closes the last attempt. */
-    <R> Mono<R> toMono(CompletableFuture<R> call) {
+    /** Converts the result of a call. A cancellation also cancels and closes the last attempt. */
+    <R> Mono<R> toMono(CompletableFuture<R> result) {
         // A completed future ignores a cancellation, but Reactor Netty needs it to release an unread response.
         // Wait for the call to complete, so that the call cannot mistake the cancellation for a failed attempt.
-        return Mono.fromFuture(call)
+        return Mono.fromFuture(result)
                 .doOnDiscard(AutoCloseable.class, ReactiveAttempts::closeUndelivered)
-                .doOnCancel(() -> call.whenComplete((reply, failure) -> lastAttempt.dispose()));
+                .doOnCancel(() -> result.whenComplete((reply, failure) -> lastAttempt.dispose()));
     }
 
     private static <R> Mono<R> send(SpringAttempt attempt, Function<SpringAttempt, Mono<R>> sender) {
