@@ -11,8 +11,11 @@ import io.rollcall.testing.CallByNameContract;
 import java.net.URI;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Runs the backend contract against mock-registry, which must behave like a real agent. */
+@Execution(ExecutionMode.CONCURRENT) // Each test has its own registry, and the starter waits for this module.
 class MockRegistryContractTest extends RegistryBackendContract implements CallByNameContract {
     private final MockRegistry registry = MockRegistry.start();
 

@@ -27,6 +27,7 @@ import tools.jackson.databind.node.ObjectNode;
 @Isolated("reads standard error")
 class NacosWarningsTest {
     private static final String LOGIN = "/nacos/v3/auth/user/login";
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(5);
     private static final BackendContext CONTEXT = BackendContext.of(TimeSource.system(), Duration.ofMinutes(1));
 
     @AutoClose
@@ -75,7 +76,7 @@ class NacosWarningsTest {
     }
 
     private void fetchUntilToken(NacosRegistry backend, String token) {
-        await().until(() -> {
+        await().pollInterval(POLL_INTERVAL).until(() -> {
             backend.fetch("orders", null);
             return !server.server()
                     .findAll(anyRequestedFor(anyUrl()).withHeader("Authorization", equalTo("Bearer " + token)))
@@ -86,7 +87,7 @@ class NacosWarningsTest {
     /** Only one login runs at a time, so the third request shows that an earlier login has got the current stub. */
     private void fetchUntilLoginHasEnded(NacosRegistry backend) {
         long minLogins = server.requests(LOGIN) + 3;
-        await().until(() -> {
+        await().pollInterval(POLL_INTERVAL).until(() -> {
             backend.fetch("orders", null);
             return server.requests(LOGIN) >= minLogins;
         });

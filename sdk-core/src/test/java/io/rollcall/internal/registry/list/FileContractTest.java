@@ -13,10 +13,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /** Runs the backend contract against the file backend. */
+@Execution(ExecutionMode.CONCURRENT) // Each test has its own file, and mostly waits for it to be read.
 class FileContractTest extends RegistryBackendContract {
     /** Shortens the 500 ms for which each change of the file must be stable. */
     private static final TimeSource FAST_CLOCK = new TimeSource() {
