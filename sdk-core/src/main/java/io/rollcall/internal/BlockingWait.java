@@ -11,7 +11,10 @@ import java.util.concurrent.TimeUnit;
  *
  * <p>{@link CompletableFuture#get()} is not suitable for that. It runs other tasks of the common pool while it waits,
  * so their calls would nest inside the waiting call. It also throws an exception once the pool has no spare thread
- * left. A plain latch would not let the pool add a thread, which the awaited work may need.
+ * left. This class lets the pool add a thread if it can, and otherwise blocks anyway.
+ *
+ * <p>Do not use this class to wait for work that commonly runs on the common pool, such as the stages of the JDK's HTTP
+ * client. If all threads of the pool waited for such work, the pool would deadlock.
  *
  * <p><em>Concurrency:</em> thread-safe.
  */
@@ -23,16 +26,11 @@ public final class BlockingWait implements ForkJoinPool.ManagedBlocker {
         this.timeoutNanos = timeoutNanos;
     }
 
-    /** Waits until {@code event} or {@code stopSignal} completes or fails. */
-    public static void awaitEither(CompletableFuture<?> event, CompletableFuture<?> stopSignal)
+    /** Waits until {@code event} or {@code stopSignal} completes or fails, or until the timeout expires. */
+    public static void await(CompletableFuture<?> event, CompletableFuture<?> stopSignal, long timeoutNanos)
             throws InterruptedException {
-        await(CompletableFuture.anyOf(event, stopSignal), Long.MAX_VALUE);
-    }
-
-    /** Waits until {@code event} completes or fails, or until the timeout expires. */
-    public static void await(CompletableFuture<?> event, long timeoutNanos) throws InterruptedException {
         BlockingWait wait = new BlockingWait(timeoutNanos);
-        event.whenComplete((value, failure) -> wait.completion.countDown());
+        CompletableFuture.anyOf(event, stopSignal).whenComplete((value, failure) -> wait.completion.countDown());
         try {
             ForkJoinPool.managedBlock(wait);
         } catch (RejectedExecutionException noSpareThread) {

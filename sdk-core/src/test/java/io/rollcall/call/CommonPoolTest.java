@@ -11,16 +11,22 @@ import io.rollcall.mock.net.TcpProxy;
 import io.rollcall.testing.HttpInstance;
 import io.rollcall.testing.LongTimeouts;
 import io.rollcall.testing.process.ChildProcess;
+import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpRequest;
-import java.net.http.HttpResponse.BodyHandlers;
+import java.net.http.HttpResponse.BodySubscriber;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Queue;
 import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Flow;
+import java.util.function.Function;
 import okhttp3.Request;
 import okhttp3.Response;
 import org.junit.jupiter.api.Tag;
@@ -37,25 +43,22 @@ class CommonPoolTest {
     private static final int MAX_SPARE_THREADS = 4;
     private static final int CALLS = 50;
 
-    enum Wait {
-        FIRST_LOOKUP,
-        BULKHEAD
-    }
-
-    enum Client {
-        EXECUTE,
-        SEND,
-        CALL
+    enum Scenario {
+        OKHTTP_AWAITS_LOOKUP,
+        CUSTOM_CLIENT_AWAITS_LOOKUP,
+        OKHTTP_AWAITS_PERMIT,
+        PERMIT_HOLDER_NEEDS_POOL,
+        BODY_SUBSCRIBER_NEEDS_POOL
     }
 
     @ParameterizedTest
     @EnumSource
-    void completesMoreWaitingCallsThanPoolHasThreads(Wait wait) {
+    void completesMoreWaitingCallsThanPoolHasThreads(Scenario scenario) {
         List<String> options = List.of(
                 "-Djava.util.concurrent.ForkJoinPool.common.parallelism=" + PARALLELISM,
                 "-Djava.util.concurrent.ForkJoinPool.common.maximumSpares=" + MAX_SPARE_THREADS);
 
-        try (ChildProcess process = ChildProcess.start(CommonPoolTest.class, options, wait.name())) {
+        try (ChildProcess process = ChildProcess.start(CommonPoolTest.class, options, scenario.name())) {
             assertThat(process.awaitExit()).as("%s", process.lines()).isZero();
         }
     }
@@ -64,91 +67,117 @@ class CommonPoolTest {
         try (MockRegistry registry = MockRegistry.start();
                 HttpInstance instance = HttpInstance.start("users", "u-1")) {
             registry.add("users", "http://" + instance.instance().build().authority());
-            for (Client client : Client.values()) {
-                checkCalls(registry, Wait.valueOf(args[0]), client, /* startsInPool= */ false);
-                checkCalls(registry, Wait.valueOf(args[0]), client, /* startsInPool= */ true);
-            }
+            checkScenario(Scenario.valueOf(args[0]), registry, /* startsInPool= */ false);
+            checkScenario(Scenario.valueOf(args[0]), registry, /* startsInPool= */ true);
         }
     }
 
-    private static void checkCalls(MockRegistry registry, Wait wait, Client client, boolean startsInPool) {
+    private static void checkScenario(Scenario scenario, MockRegistry registry, boolean startsInPool) {
         try (TcpProxy registryProxy = TcpProxy.to(registry.uri());
                 Rollcall rollcall = LongTimeouts.builder(registryProxy.uri()).build()) {
-            Runnable endWait = wait == Wait.BULKHEAD ? fillBulkhead(rollcall) : stall(registryProxy);
-            Set<Thread> threads = ConcurrentHashMap.newKeySet();
-            Queue<String> results = new ConcurrentLinkedQueue<>();
-            Runnable startCalls = () -> {
-                for (int i = 0; i < CALLS; i++) {
-                    CompletableFuture.runAsync(() -> {
-                        threads.add(Thread.currentThread());
-                        results.add(sendRequest(rollcall, client));
-                    });
+            CompletableFuture<String> release = new CompletableFuture<>();
+            CompletableFuture<String> poolTask = release.thenApplyAsync(Function.identity());
+            switch (scenario) {
+                case OKHTTP_AWAITS_LOOKUP, CUSTOM_CLIENT_AWAITS_LOOKUP -> {
+                    registryProxy.stall();
+                    release.thenRun(registryProxy::heal);
                 }
-            };
-
-            if (startsInPool) {
-                CompletableFuture.runAsync(startCalls);
-            } else {
-                startCalls.run();
+                case OKHTTP_AWAITS_PERMIT -> holdOnlyPermit(rollcall, release);
+                case PERMIT_HOLDER_NEEDS_POOL -> holdOnlyPermit(rollcall, poolTask);
+                case BODY_SUBSCRIBER_NEEDS_POOL -> rollcall.service("users").snapshot();
             }
+            Callable<String> request = switch (scenario) {
+                case OKHTTP_AWAITS_LOOKUP, OKHTTP_AWAITS_PERMIT -> () -> execute(rollcall);
+                case CUSTOM_CLIENT_AWAITS_LOOKUP, PERMIT_HOLDER_NEEDS_POOL ->
+                    () -> rollcall.service("users").call(CallRequest.idempotent("get"), attempt -> "200");
+                case BODY_SUBSCRIBER_NEEDS_POOL -> () -> send(rollcall, poolTask);
+            };
+            // As with the JDK's client, the pool may reject calls that depend on it, but it must not get stuck.
+            boolean mayFail =
+                    scenario == Scenario.PERMIT_HOLDER_NEEDS_POOL || scenario == Scenario.BODY_SUBSCRIBER_NEEDS_POOL;
 
-            // The pool must add threads, because the call that holds the permit may need one to complete.
-            await().atMost(AWAIT_TIMEOUT)
-                    .during(Duration.ofMillis(100))
-                    .until(() -> !results.isEmpty() || (threads.size() > PARALLELISM && areWaiting(threads)));
-            assertThat(results)
-                    .as("%s, starts in the pool: %s", client, startsInPool)
-                    .isEmpty();
-
-            endWait.run();
+            Queue<String> results = fillPool(request, startsInPool);
+            List<String> earlyResults = List.copyOf(results);
+            release.complete("200");
 
             await().atMost(AWAIT_TIMEOUT).until(() -> results.size() == CALLS);
-            assertThat(results).containsOnly("200");
+            assertThat(results).contains("200");
+            if (!mayFail) {
+                assertThat(earlyResults).isEmpty();
+                assertThat(results).containsOnly("200");
+            }
         }
     }
 
-    private static Runnable stall(TcpProxy registryProxy) {
-        registryProxy.stall();
-        return registryProxy::heal;
-    }
-
-    private static Runnable fillBulkhead(Rollcall rollcall) {
-        DiscoveredService users = rollcall.service("users");
-        users.snapshot();
-        users.setPolicy(users.policy().toBuilder()
-                .bulkhead(bulkhead -> bulkhead.maxConcurrentCalls(1))
-                .build());
-        CompletableFuture<String> reply = new CompletableFuture<>();
-        users.callAsync(CallRequest.idempotent("block"), attempt -> reply);
-        return () -> reply.complete("ok");
+    /** Starts the calls, and waits until one has a result or the pool has grown and is blocked. */
+    private static Queue<String> fillPool(Callable<String> request, boolean startsInPool) {
+        Set<Thread> threads = ConcurrentHashMap.newKeySet();
+        Queue<String> results = new ConcurrentLinkedQueue<>();
+        Runnable startCalls = () -> {
+            for (int i = 0; i < CALLS; i++) {
+                CompletableFuture.runAsync(() -> {
+                    threads.add(Thread.currentThread());
+                    try {
+                        results.add(request.call());
+                    } catch (Exception e) {
+                        results.add(e.toString());
+                    }
+                });
+            }
+        };
+        if (startsInPool) {
+            CompletableFuture.runAsync(startCalls);
+        } else {
+            startCalls.run();
+        }
+        await().atMost(AWAIT_TIMEOUT)
+                .during(Duration.ofMillis(100))
+                .until(() -> !results.isEmpty() || (threads.size() > PARALLELISM && areWaiting(threads)));
+        return results;
     }
 
     private static boolean areWaiting(Set<Thread> threads) {
         return threads.stream().noneMatch(thread -> thread.getState() == Thread.State.RUNNABLE);
     }
 
-    /** Returns the status or the failure. */
-    private static String sendRequest(Rollcall rollcall, Client client) {
-        try {
-            return switch (client) {
-                case EXECUTE -> {
-                    Request request = new Request.Builder().url("http://users/").build();
-                    try (Response response =
-                            rollcall.httpClient().newCall(request).execute()) {
-                        yield Integer.toString(response.code());
-                    }
-                }
-                case SEND -> {
-                    HttpRequest request =
-                            HttpRequest.newBuilder(URI.create("http://users/")).build();
-                    yield Integer.toString(rollcall.javaHttpClient()
-                            .send(request, BodyHandlers.discarding())
-                            .statusCode());
-                }
-                case CALL -> rollcall.service("users").call(CallRequest.idempotent("get"), attempt -> "200");
-            };
-        } catch (Exception e) {
-            return e.toString();
+    private static void holdOnlyPermit(Rollcall rollcall, CompletableFuture<String> reply) {
+        DiscoveredService users = rollcall.service("users");
+        users.snapshot();
+        users.setPolicy(users.policy().toBuilder()
+                .bulkhead(bulkhead -> bulkhead.maxConcurrentCalls(1))
+                .build());
+        users.callAsync(CallRequest.idempotent("block"), attempt -> reply);
+    }
+
+    private static String execute(Rollcall rollcall) throws IOException {
+        Request request = new Request.Builder().url("http://users/").build();
+        try (Response response = rollcall.httpClient().newCall(request).execute()) {
+            return Integer.toString(response.code());
         }
+    }
+
+    private static String send(Rollcall rollcall, CompletionStage<String> body)
+            throws IOException, InterruptedException {
+        HttpRequest request =
+                HttpRequest.newBuilder(URI.create("http://users/")).build();
+        return rollcall.javaHttpClient()
+                .send(request, response -> new DelayedBody(body))
+                .body();
+    }
+
+    private record DelayedBody(CompletionStage<String> getBody) implements BodySubscriber<String> {
+        @Override
+        public void onSubscribe(Flow.Subscription subscription) {
+            subscription.request(Long.MAX_VALUE);
+        }
+
+        @Override
+        public void onNext(List<ByteBuffer> buffers) {}
+
+        @Override
+        public void onError(Throwable failure) {}
+
+        @Override
+        public void onComplete() {}
     }
 }

@@ -90,7 +90,7 @@ final class PausedWatches {
      */
     void awaitRefresh(CompletableFuture<?> stopSignal) {
         try {
-            BlockingWait.awaitEither(refresh(), stopSignal);
+            BlockingWait.await(refresh(), stopSignal, Long.MAX_VALUE);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
