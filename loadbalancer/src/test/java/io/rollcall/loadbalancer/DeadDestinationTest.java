@@ -177,6 +177,27 @@ class DeadDestinationTest {
     }
 
     @Test
+    void keepsStrictDestinationAfterRetryInEarlierRoute() {
+        ServiceInstance v3 = Fleet.instance("v3").version("3.0.0").build();
+        List<ServiceInstance> splitInstances = List.of(V1_INSTANCES.get(0), V2);
+        LoadBalancer balancer = Balancers.of(
+                ServicePolicy.builder()
+                        .route(Route.to(version("3.x")))
+                        .route(Route.split()
+                                .add(50, version("1.x"))
+                                .add(50, version("2.x"))
+                                .strict()),
+                splitInstances);
+        Selection firstAttempt = balancer.select(RequestContext.empty());
+
+        balancer.update(append(splitInstances, v3));
+        Selection secondAttempt = firstAttempt.next().orElseThrow();
+
+        assertThat(secondAttempt.instance()).isEqualTo(v3);
+        assertThat(secondAttempt.next()).isEmpty();
+    }
+
+    @Test
     void strictRouteDistinguishesDestinationsWithSameDescription() {
         ServiceInstance rangeMatch = Fleet.instance("number").version("1.4.0").build();
         ServiceInstance literalMatch = Fleet.instance("word").version("1.x").build();
