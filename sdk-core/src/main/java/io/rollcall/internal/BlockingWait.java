@@ -18,18 +18,12 @@ import java.util.concurrent.TimeUnit;
  *
  * <p><em>Concurrency:</em> thread-safe.
  */
-public final class BlockingWait implements ForkJoinPool.ManagedBlocker {
-    private final CountDownLatch completion = new CountDownLatch(1);
-    private final long timeoutNanos;
-
-    private BlockingWait(long timeoutNanos) {
-        this.timeoutNanos = timeoutNanos;
-    }
+public record BlockingWait(CountDownLatch completion, long timeoutNanos) implements ForkJoinPool.ManagedBlocker {
 
     /** Waits until {@code event} or {@code stopSignal} completes or fails, or until the timeout expires. */
     public static void await(CompletableFuture<?> event, CompletableFuture<?> stopSignal, long timeoutNanos)
             throws InterruptedException {
-        BlockingWait wait = new BlockingWait(timeoutNanos);
+        BlockingWait wait = new BlockingWait(new CountDownLatch(1), timeoutNanos);
         CompletableFuture.anyOf(event, stopSignal).whenComplete((value, failure) -> wait.completion.countDown());
         try {
             ForkJoinPool.managedBlock(wait);
