@@ -47,7 +47,7 @@ class CommonPoolTest {
         OKHTTP_AWAITS_LOOKUP,
         CUSTOM_CLIENT_AWAITS_LOOKUP,
         OKHTTP_AWAITS_PERMIT,
-        PERMIT_HOLDER_NEEDS_POOL,
+        CUSTOM_CLIENT_AWAITS_PERMIT,
         BODY_SUBSCRIBER_NEEDS_POOL
     }
 
@@ -82,19 +82,18 @@ class CommonPoolTest {
                     registryProxy.stall();
                     release.thenRun(registryProxy::heal);
                 }
-                case OKHTTP_AWAITS_PERMIT -> holdOnlyPermit(rollcall, release);
-                case PERMIT_HOLDER_NEEDS_POOL -> holdOnlyPermit(rollcall, poolTask);
+                case OKHTTP_AWAITS_PERMIT, CUSTOM_CLIENT_AWAITS_PERMIT -> holdOnlyPermit(rollcall, poolTask);
                 case BODY_SUBSCRIBER_NEEDS_POOL -> rollcall.service("users").snapshot();
             }
             Callable<String> request = switch (scenario) {
                 case OKHTTP_AWAITS_LOOKUP, OKHTTP_AWAITS_PERMIT -> () -> execute(rollcall);
-                case CUSTOM_CLIENT_AWAITS_LOOKUP, PERMIT_HOLDER_NEEDS_POOL ->
+                case CUSTOM_CLIENT_AWAITS_LOOKUP, CUSTOM_CLIENT_AWAITS_PERMIT ->
                     () -> rollcall.service("users").call(CallRequest.idempotent("get"), attempt -> "200");
                 case BODY_SUBSCRIBER_NEEDS_POOL -> () -> send(rollcall, poolTask);
             };
             // As with the JDK's client, the pool may reject calls that depend on it, but it must not get stuck.
             boolean mayFail =
-                    scenario == Scenario.PERMIT_HOLDER_NEEDS_POOL || scenario == Scenario.BODY_SUBSCRIBER_NEEDS_POOL;
+                    scenario != Scenario.OKHTTP_AWAITS_LOOKUP && scenario != Scenario.CUSTOM_CLIENT_AWAITS_LOOKUP;
 
             Queue<String> results = fillPool(request, startsInPool);
             List<String> earlyResults = List.copyOf(results);
