@@ -24,10 +24,12 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -195,6 +197,26 @@ class DeadDestinationTest {
 
         assertThat(secondAttempt.instance()).isEqualTo(v3);
         assertThat(secondAttempt.next()).isEmpty();
+    }
+
+    @Test
+    void keepsStrictDestinationAfterEarlierRouteIsRemoved() {
+        Route split =
+                Route.split().add(50, version("1.x")).add(50, version("2.x")).strict();
+        LoadBalancer balancer = Balancers.of(
+                ServicePolicy.builder().route(Route.to(version("3.x"))).route(split),
+                append(BOTH_VERSIONS, Fleet.instance("v2-1").version("2.0.0").build()));
+        Selection firstAttempt = balancer.select(RequestContext.empty());
+
+        balancer.setPolicy(ServicePolicy.builder().route(split).build());
+        Selection secondAttempt = firstAttempt.next().orElseThrow();
+
+        assertThat(Stream.iterate(
+                        secondAttempt,
+                        Objects::nonNull,
+                        attempt -> attempt.next().orElse(null)))
+                .extracting(attempt -> attempt.instance().version())
+                .containsOnly(secondAttempt.instance().version());
     }
 
     @Test

@@ -42,8 +42,12 @@ public record CompiledRoute(FailoverOrder order, RouteTarget target, Map<PoolKey
         return attribute != null && PoolTag.keyOf(attribute, request) != null;
     }
 
-    /** Adds the pools of this route that a retry may use after an attempt in {@code origin}. */
-    void addPoolsForRetry(PoolKey origin, List<Pool> retryPools) {
+    /** Adds the pools of this route that a retry may use after the latest attempt that went to this route. */
+    void addPoolsForRetry(List<PoolKey> triedPools, List<Pool> retryPools) {
+        PoolKey origin = triedPools.stream()
+                .filter(key -> key.route() == number())
+                .findFirst()
+                .orElse(PoolKey.ANY);
         for (PoolKey key : order.poolsFor(origin)) {
             retryPools.addAll(pools.getOrDefault(key, List.of()));
         }

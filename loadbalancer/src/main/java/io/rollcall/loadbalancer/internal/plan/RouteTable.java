@@ -82,17 +82,17 @@ public final class RouteTable {
     }
 
     /**
-     * Returns the pools in which a retry searches for an untried instance. The pool of the previous attempt comes
-     * first, and the route's fallbacks follow. A pool may appear twice.
+     * Returns the pools in which a retry searches for an untried instance. In each route, the pool of the latest
+     * attempt in that route comes first, and the route's fallbacks follow. A pool may appear twice.
      *
-     * @param destination the key of the previous attempt's pool
+     * @param triedPools the pools of the earlier attempts, starting with the latest
      */
-    public List<Pool> poolsForRetry(RequestContext request, PoolKey destination) {
+    public List<Pool> poolsForRetry(RequestContext request, List<PoolKey> triedPools) {
         List<Pool> pools = new ArrayList<>();
         for (RouteChoice choice : routes) {
             CompiledRoute route = choice.routeFor(request);
             if (route != null) {
-                route.addPoolsForRetry(destination, pools);
+                route.addPoolsForRetry(triedPools, pools);
                 if (!route.order().fallsThrough()) {
                     return pools;
                 }
@@ -113,10 +113,10 @@ public final class RouteTable {
         CompiledRoute route = routeFor(request);
         if (route != null && route.isStickyFor(request)) {
             Pool pool = route.target().poolFor(request, false);
-            return pool == null ? List.of() : poolsForRetry(request, pool.key());
+            return pool == null ? List.of() : poolsForRetry(request, List.of(pool.key()));
         }
         PoolKey destination = firstChoice == null ? null : findStrictDestination(request, firstChoice);
-        return poolsForRetry(request, destination == null ? PoolKey.ANY : destination);
+        return poolsForRetry(request, destination == null ? List.of() : List.of(destination));
     }
 
     /** Returns the destination to which {@code firstChoice} confines a request without a sticky key, or null. */
