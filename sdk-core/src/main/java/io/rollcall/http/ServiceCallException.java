@@ -25,7 +25,9 @@ import org.jspecify.annotations.Nullable;
  * try (Response response = rollcall.httpClient().newCall(payment).execute()) {
  *     return parse(response);
  * } catch (IOException e) {
- *     boolean safeToRetry = ServiceCallException.find(e).filter(call -> !call.mayHaveBeenProcessed()).isPresent();
+ *     boolean safeToRetry = ServiceCallException.find(e)
+ *             .filter(failure -> !failure.mayHaveBeenProcessed())
+ *             .isPresent();
  *     return safeToRetry ? retryLater(payment) : reconcile(payment);
  * }
  * }</pre>
