@@ -21,6 +21,7 @@ import io.rollcall.model.ServiceInstance;
 import io.rollcall.testing.RecordingObserver;
 import java.io.FileNotFoundException;
 import java.io.IOException;
+import java.lang.ref.Reference;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.SocketTimeoutException;
@@ -73,6 +74,22 @@ class DelegatedCallTest extends DelegatedCallFixture {
 
         assertThat(outcomes).containsExactly(Outcome.SUCCESS);
         assertThat(call.outgoingCalls().isAnyRunning()).isFalse();
+    }
+
+    @Test
+    void shutdownDoesNotWaitForClosedResponseThatIsStillReachable() throws IOException {
+        Object response = new Object();
+        DelegatedCall call = call();
+        DelegatedAttempt attempt = call.startFirstAttempt();
+        attempt.keepOpen();
+        attempt.responded(200);
+        attempt.detectLeakOf(response);
+        assertThat(call.outgoingCalls().isAnyRunning()).isTrue();
+
+        attempt.close();
+
+        assertThat(call.outgoingCalls().isAnyRunning()).isFalse();
+        Reference.reachabilityFence(response);
     }
 
     @Test
