@@ -1,10 +1,14 @@
 package io.rollcall.grpc;
 
+import static io.grpc.stub.MetadataUtils.newCaptureMetadataInterceptor;
 import static io.rollcall.grpc.GreeterServer.greet;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.grpc.ClientInterceptor;
+import io.grpc.ClientInterceptors;
 import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
 import io.rollcall.registration.Registration;
 import io.rollcall.testing.process.ConsulAgent;
 import java.time.Duration;
@@ -15,6 +19,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -28,7 +33,7 @@ class ConsulTest {
     private final Set<String> responders = ConcurrentHashMap.newKeySet();
 
     @Test
-    void noCallFailsWhileServersAreKilledDrainedAndAdded() throws Exception {
+    void noRetryableCallFailsWhileServersAreKilledDrainedAndAdded() throws Exception {
         ExecutorService callers = Executors.newFixedThreadPool(CALLERS);
         try (ConsulAgent consul = ConsulAgent.inMemory();
                 GreeterFleet fleet = new GreeterFleet(consul.uri(""), builder -> {})) {
@@ -61,10 +66,15 @@ class ConsulTest {
 
     private void callUntilAdded(ManagedChannel channel) {
         while (!responders.contains("added") && failures.isEmpty()) {
+            AtomicReference<Metadata> responseHeaders = new AtomicReference<>();
+            ClientInterceptor headerCapture = newCaptureMetadataInterceptor(responseHeaders, new AtomicReference<>());
             try {
-                responders.add(greet(channel));
+                responders.add(greet(ClientInterceptors.intercept(channel, headerCapture)));
             } catch (RuntimeException e) {
-                failures.add(e);
+                // A server may stop in the middle of a response. grpc-java never retries after the response headers.
+                if (responseHeaders.get() == null) {
+                    failures.add(e);
+                }
             }
         }
     }
