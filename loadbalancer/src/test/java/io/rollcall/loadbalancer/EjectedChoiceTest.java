@@ -44,7 +44,7 @@ class EjectedChoiceTest {
     @Seeds(300)
     void choosesEjectedInstancesThatRequestCouldOtherwiseReach(Generator generator) {
         ServicePolicy policy = POLICIES.get(generator.between(0, POLICIES.size() - 1));
-        List<ServiceInstance> fleet = createFleet(generator);
+        List<ServiceInstance> fleet = createFleet(generator, policy.laneHeader() != null);
         LoadBalancer balancer = Balancers.of(policy.toBuilder(), fleet);
         LoadBalancer healthyBalancer = Balancers.of(policy.toBuilder(), fleet);
         Set<ServiceInstance> ejectedInstances = new HashSet<>();
@@ -65,18 +65,21 @@ class EjectedChoiceTest {
         Set<ServiceInstance> expectedInstances =
                 chooseAll(isExcluded -> healthyBalancer.chooseOther(request, firstChoice, isExcluded));
         expectedInstances.retainAll(ejectedInstances);
-        assertThat(chooseAll(isExcluded -> balancer.chooseEjected(request, firstChoice, isExcluded)))
+        Set<ServiceInstance> pooledInstances =
+                chooseAll(isExcluded -> balancer.chooseOther(request, firstChoice, isExcluded));
+        assertThat(chooseAll(isExcluded ->
+                        balancer.chooseLeftOut(request, firstChoice, isExcluded.or(pooledInstances::contains))))
                 .as("%s", policy)
                 .isEqualTo(expectedInstances);
     }
 
     /** Both halves have each combination of metadata. The first half stays healthy. */
-    private static List<ServiceInstance> createFleet(Generator generator) {
+    private static List<ServiceInstance> createFleet(Generator generator, boolean hasLanes) {
         List<ServiceInstance> fleet = new ArrayList<>();
         for (int i = 0; i < 24; i++) {
             ServiceInstance.Builder instance =
                     Fleet.instance("i" + i).version(i % 3 + 1 + ".0.0").metadata("shard", i % 2 == 0 ? "a" : "b");
-            if (i % 4 == 0) {
+            if (hasLanes && i % 4 == 0) {
                 instance.metadata(Metadata.LANE, "a");
             }
             if (i >= 12 && generator.between(0, 4) == 0) {

@@ -41,7 +41,7 @@ class PolicyWarningsTest {
                 Arguments.of(policy(split(10, "1.5.x")), "version", "1.4.0 1.5.0", "i1 is in two destinations"),
                 Arguments.of(policy(split(0, "2.x")), "version", "2.0.0", "version 2.x has weight 0"),
                 Arguments.of(policy(), "env", "prod - staging", "prod (i0) and staging (i2)"),
-                Arguments.of(policy(), "lane", "- pr-1", "the preview i1 (lane pr-1)"));
+                Arguments.of(policy(), "lane", "- pr-1 pr-1", "the preview i1 (lane pr-1)"));
     }
 
     @ParameterizedTest(name = "{3}")

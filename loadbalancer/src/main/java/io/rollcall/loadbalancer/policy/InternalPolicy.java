@@ -1,10 +1,12 @@
 package io.rollcall.loadbalancer.policy;
 
+import io.rollcall.loadbalancer.internal.env.OwnEnv;
 import io.rollcall.loadbalancer.route.InternalRouting.Comparison;
 import io.rollcall.loadbalancer.route.Subset;
 import io.rollcall.model.Internal;
 import io.rollcall.model.ServiceInstance;
 import java.util.List;
+import java.util.Set;
 
 /**
  * Gives other packages of Rollcall access to the package-private methods of {@link ServicePolicy} and
@@ -22,6 +24,19 @@ public final class InternalPolicy {
 
     public static Subset allowedInstances(ServicePolicy policy) {
         return policy.allowedInstances();
+    }
+
+    public static Subset defaultInstances(ServicePolicy policy) {
+        return policy.defaultInstances();
+    }
+
+    public static ServicePolicy forCallerIn(ServicePolicy policy, Set<String> envs) {
+        return policy.forCallerIn(envs);
+    }
+
+    @SuppressWarnings("exports") // Only this module calls the method.
+    public static OwnEnv ownEnv(ServicePolicy policy) {
+        return policy.ownEnv();
     }
 
     public static boolean allows(ServicePolicy policy, ServiceInstance instance) {

@@ -5,6 +5,7 @@ import io.rollcall.model.ServiceInstance;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
@@ -33,6 +34,10 @@ public final class InternalRouting {
 
     public static List<Subset> mergeByKey(List<Subset> inheritedSubsets, List<Subset> overrides) {
         return Subset.mergeByKey(inheritedSubsets, overrides);
+    }
+
+    public static Subset anyEnv(Set<String> envs, boolean includesAbsent) {
+        return Subset.anyEnv(envs, includesAbsent);
     }
 
     public static boolean hasKey(Subset subset, String key) {
@@ -85,6 +90,10 @@ public final class InternalRouting {
 
     public static @Nullable Comparison comparison(Route route) {
         return route.comparison();
+    }
+
+    public static Stream<Subset> subsets(Route route) {
+        return route.subsets();
     }
 
     public static Route withSubsets(Route route, UnaryOperator<Subset> change) {

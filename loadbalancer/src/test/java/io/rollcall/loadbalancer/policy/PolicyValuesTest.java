@@ -88,7 +88,7 @@ class PolicyValuesTest {
                 .as("each option must be in ServicePolicy.values(), and be set in PolicyValuesTest.fullPolicy()")
                 .contains(Stream.of(ServicePolicy.class.getDeclaredFields())
                         .filter(field -> !Modifier.isStatic(field.getModifiers()))
-                        .filter(field -> !field.getName().matches("requiredComparisons|allowedInstances"))
+                        .filter(field -> !field.getName().matches("requiredComparisons|allowedInstances|ownEnv"))
                         .map(field -> field.getName() + "=")
                         .toList());
     }

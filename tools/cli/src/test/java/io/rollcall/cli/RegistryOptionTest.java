@@ -16,7 +16,7 @@ import picocli.CommandLine;
 @Isolated("reads the standard error stream")
 class RegistryOptionTest {
     @Test
-    void warnsAboutLanesOnlyInCommandsThatSelectInstances() {
+    void warnsAboutPolicyOnlyInCommandsThatSelectInstances() {
         StandardError log = StandardError.capture();
         try (log;
                 MockRegistry registry =
@@ -37,7 +37,7 @@ class RegistryOptionTest {
                 assertThat(reader.service("listed").instances()).hasSize(3);
                 try (Rollcall caller = option.connectAsCaller()) {
                     assertThat(caller.service("called").instances()).hasSize(3);
-                    await().until(() -> log.text().contains("called: ordinary calls"));
+                    await().until(() -> log.text().contains("called: calls can go to several environments"));
                 }
             }
         }

@@ -123,8 +123,13 @@ public final class Score {
     }
 
     /** Returns whether at least one of the last eight calls was good. */
-    public synchronized boolean hasRecentGoodCall() {
-        int recentCalls = Math.min(calls, 8);
+    public boolean hasRecentGoodCall() {
+        return hasGoodCallAmong(8);
+    }
+
+    /** Returns whether one of the last {@code count} calls was good. Calls before the first bad call do not count. */
+    synchronized boolean hasGoodCallAmong(int count) {
+        int recentCalls = Math.min(calls, count);
         return recentCalls > 0 && countRecentBadCalls(recentCalls) < recentCalls;
     }
 

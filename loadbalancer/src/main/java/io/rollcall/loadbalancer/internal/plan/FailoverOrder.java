@@ -5,7 +5,6 @@ import io.rollcall.loadbalancer.route.Destination;
 import io.rollcall.loadbalancer.route.InternalRouting;
 import io.rollcall.loadbalancer.route.RequestMatch;
 import io.rollcall.loadbalancer.route.Route;
-import io.rollcall.loadbalancer.route.Subset;
 import io.rollcall.model.ServiceInstance;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -20,7 +19,8 @@ import org.jspecify.annotations.Nullable;
  * <ol>
  *   <li>The destinations with a positive weight. On a strict route, only the destination that the call was assigned to.
  *   <li>Each fallback, as a level of its own.
- *   <li>Unless the route is strict, the levels of each later route that matches the request, and finally any instance.
+ *   <li>Unless the route is strict, the levels of each later route that matches the request, and finally any instance
+ *       except for the {@link ReservedInstances}.
  * </ol>
  *
  * <p>This class is immutable.
@@ -191,7 +191,7 @@ public final class FailoverOrder {
         return route.condition() == null || route.condition().equals(condition);
     }
 
-    static List<Subset> subsetsOf(List<List<PoolKey>> levels) {
-        return levels.stream().flatMap(List::stream).map(PoolKey::subset).toList();
+    static List<PoolKey> poolsOf(List<List<PoolKey>> levels) {
+        return levels.stream().flatMap(List::stream).toList();
     }
 }

@@ -54,8 +54,15 @@ class PolicyAdviceTest {
     void adviceOnLanesKeepsShard(String advice, String key) {
         environment.setProperty("rollcall.defaults.require.named", "tenantShard");
 
-        assertThat(followAdvice(advice, key, "x-lane", fleet("lane", "none", "pr-1")))
-                .containsOnly("a-none");
+        List<ServiceInstance> lanes = new ArrayList<>(fleet("lane", "none", "pr-1"));
+        for (int port = 1; port <= 2; port++) { // The lane must outnumber the shared instances to get calls.
+            lanes.add(lanes.get(lanes.size() - 1).toBuilder()
+                    .id("preview-" + port)
+                    .port(port)
+                    .build());
+        }
+
+        assertThat(followAdvice(advice, key, "x-lane", lanes)).containsOnly("a-none");
     }
 
     @ParameterizedTest

@@ -41,6 +41,10 @@ class ConfigServerFilterTest {
             defaults.require.env=prod                                        | qa none prod | prod    | 0
             defaults.require[0].env.in=prod,ops                              | qa ops prod  | ops prod | 0
             defaults.require.env=prod                                        | qa none      | none    | 0
+            instance.env=Prod                                                | qa none prod | prod    | 0
+            instance.env=prod                                                | qa ops       | qa ops  | 1
+            instance.env=prod defaults.require.env=qa                        | qa prod      | qa      | 0
+            instance.env=${remote}                                           | qa prod      | qa prod | 0
             defaults.require.env=prod                                        | qa ops       | qa ops  | 1
             defaults.require.env=prod services.config-server.require.env=ops | prod ops     | ops     | 0
             defaults.require.env=prod services.configServer.require.any=true | qa prod      | qa prod | 0
