@@ -35,7 +35,9 @@ public final class MigrationReport {
     void classifyKeys(OldClient client) {
         Stream.concat(client.configuredKeys(settings).stream(), settings.keysBelow(InetUtilsSettings.PREFIX))
                 .forEach(key -> keysByTreatment
-                        .computeIfAbsent(client.treatment(key), treatment -> new ArrayList<>())
+                        .computeIfAbsent(
+                                client.isUnreadEntry(key, settings) ? Treatment.UNKNOWN : client.treatment(key),
+                                treatment -> new ArrayList<>())
                         .add(key));
     }
 

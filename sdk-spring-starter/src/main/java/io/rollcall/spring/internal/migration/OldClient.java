@@ -67,8 +67,18 @@ public abstract class OldClient {
 
     abstract boolean isEnabled(OldSettings settings);
 
+    /** Returns the keys that disable only the registration if they are false. */
+    abstract List<String> registrationKeys();
+
     /** Returns whether the old client would register the application, assuming that the client is enabled. */
-    abstract boolean registers(OldSettings settings);
+    final boolean registers(OldSettings settings) {
+        return registrationKeys().stream().allMatch(key -> settings.getBoolean(key, true));
+    }
+
+    /** Returns whether {@code key} is an entry of one of the client's maps that the client never reads. */
+    boolean isUnreadEntry(String key, OldSettings settings) {
+        return false;
+    }
 
     /** Translates the registry connection and discovery settings. */
     abstract void translateConnection(OldSettings settings, PropertyTranslation translation, MigrationReport report);

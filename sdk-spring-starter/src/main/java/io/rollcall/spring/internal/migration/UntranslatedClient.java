@@ -75,6 +75,11 @@ public abstract class UntranslatedClient {
         return MigrationReport.isListed(key, reportedKeys()) || MigrationReport.isListed(key, harmlessKeys());
     }
 
+    /** Returns whether the old starter is still on the class path. */
+    final boolean hasStarter() {
+        return starterPackages().stream().anyMatch(folder -> new ClassPathResource(folder).exists());
+    }
+
     private void reportKeys(OldSettings settings, String url, MigrationReport report) {
         checkUrl(settings, url, report);
         for (LostSetting setting : lostSettings()) {
@@ -83,7 +88,7 @@ public abstract class UntranslatedClient {
             }
         }
         // A starter that is still present needs its switches, or it would register and discover alongside Rollcall.
-        if (starterPackages().stream().noneMatch(folder -> new ClassPathResource(folder).exists())) {
+        if (!hasStarter()) {
             switches().forEach(report::warnAbout);
             settings.keysBelow("spring.cloud." + scheme() + ".discovery")
                     .filter(key -> !isKnown(key))

@@ -11,8 +11,8 @@ import org.springframework.test.context.TestPropertySource;
 
 /**
  * An annotation that starts an in-process mock registry for a Spring test. The application uses the mock registry and
- * ignores {@code rollcall.registry} and a customizer's {@code registry(...)}. The registry is a bean and stops when the
- * context closes.
+ * ignores {@code rollcall.registry} and a customizer's registries, except for static lists and files. The registry is a
+ * bean and stops when the context closes.
  *
  * <pre>{@code
  * @SpringBootTest

@@ -1,5 +1,6 @@
 package io.rollcall.spring.test;
 
+import io.rollcall.InternalRollcall;
 import io.rollcall.mock.MockRegistry;
 import io.rollcall.spring.RollcallBuilderCustomizer;
 import io.rollcall.spring.RollcallConnectionDetails;
@@ -35,6 +36,12 @@ public final class MockRegistryAutoConfiguration {
     @Bean
     RollcallConnectionDetails mockRegistryConnectionDetails(MockRegistry registry) {
         return () -> List.of(registry.uri().toString());
+    }
+
+    /** Keeps the test out of the second registries and the fallback that the application's customizers add. */
+    @Bean
+    RollcallBuilderCustomizer mockRegistryIsolation() {
+        return InternalRollcall::ignoreOtherServers;
     }
 
     /**
