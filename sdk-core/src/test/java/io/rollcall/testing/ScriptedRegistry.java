@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -53,6 +54,7 @@ public final class ScriptedRegistry implements RegistryBackend {
     private boolean listsWhatItAcknowledges = true;
     private final Set<Capability> capabilities = EnumSet.allOf(Capability.class);
     private boolean closed;
+    private @Nullable BooleanSupplier isServed;
 
     /** An empty registry on {@code time}. */
     public ScriptedRegistry(VirtualScheduler time) {
@@ -249,6 +251,21 @@ public final class ScriptedRegistry implements RegistryBackend {
     @Override
     public Watch watch(Set<String> services, WatchListener listener) {
         throw new UnsupportedOperationException("This registry does not push.");
+    }
+
+    /** Makes the registry cache its lists. Call this method before a registrar is created. */
+    public void cacheLists(BooleanSupplier isServed) {
+        this.isServed = isServed;
+    }
+
+    @Override
+    public boolean cachesLists() {
+        return isServed != null;
+    }
+
+    @Override
+    public boolean isServed(ServiceInstance instance) {
+        return isServed == null || isServed.getAsBoolean();
     }
 
     @Override

@@ -34,6 +34,7 @@ final class DrainTask {
 
     private static void drain(LeaseLoop loop) {
         try {
+            loop.markStopping();
             loop.drain();
         } catch (IllegalStateException e) {
             LOG.debug("{} is already closing", loop, e);

@@ -1,7 +1,9 @@
 package io.rollcall.internal.probe;
 
 import io.rollcall.internal.health.Health;
+import io.rollcall.internal.lease.ManagedRegistration;
 import io.rollcall.internal.lease.ProcessRegistrations;
+import io.rollcall.model.InstanceStatus;
 import io.rollcall.model.ServiceInstance;
 import io.rollcall.registration.Registration;
 import io.rollcall.registry.internal.json.Json;
@@ -27,7 +29,11 @@ record ProbeResponse(int status, ObjectNode json) {
      * Returns a 200 response if the process is ready for traffic, or a 503 response with the reason if it is not ready.
      */
     static ProbeResponse readiness(ProcessRegistrations process) {
-        return process.supportsRegistration() ? readiness(process.registrations()) : readiness(process.health());
+        ProbeResponse response =
+                process.supportsRegistration() ? readiness(process.registrations()) : readiness(process.health());
+        return response.status == OK && process.isHidden()
+                ? readiness(Health.of(InstanceStatus.STARTING, "the registry's cache still hides this process"))
+                : response;
     }
 
     private static ProbeResponse readiness(Health health) {
@@ -39,12 +45,12 @@ record ProbeResponse(int status, ObjectNode json) {
     }
 
     /**
-     * Returns a 200 response if there is at least one registration and all registrations are up. A 503 response lists
-     * the problems.
+     * Returns a 200 response if there is at least one registration and all registrations are ready. A 503 response
+     * lists the problems.
      */
     private static ProbeResponse readiness(List<Registration> registrations) {
         List<Registration> unreadyRegistrations = registrations.stream()
-                .filter(registration -> !registration.isUp())
+                .filter(registration -> !((ManagedRegistration) registration).isReady())
                 .toList();
         boolean ready = unreadyRegistrations.isEmpty() && !registrations.isEmpty();
         ProbeResponse response = of(ready ? OK : UNAVAILABLE, "ready", ready);

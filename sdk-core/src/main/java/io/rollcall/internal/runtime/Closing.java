@@ -27,6 +27,10 @@ public final class Closing {
         }
     }
 
+    public boolean hasStarted() {
+        return closingThread.get() != null;
+    }
+
     private void startClosing(Runnable action) {
         Runnable task = () -> {
             try {

@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** A registrar and a scripted registry on virtual time. Registry calls run on the thread that advances time. */
@@ -44,6 +45,11 @@ class RegistrarFixture {
     }
 
     private RegistrarFixture(RegistrationConfig config) {
+        this(config, registry -> {});
+    }
+
+    RegistrarFixture(RegistrationConfig config, Consumer<ScriptedRegistry> setup) {
+        setup.accept(registry);
         registrar = new Registrar(
                 registry,
                 new SdkRuntime(

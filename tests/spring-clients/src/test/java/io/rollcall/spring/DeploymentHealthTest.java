@@ -5,13 +5,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import com.sun.net.httpserver.HttpExchange;
 import io.rollcall.mock.MockRegistry;
 import io.rollcall.registration.Registration;
+import io.rollcall.testing.HttpInstance;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
+import okhttp3.MediaType;
 import okhttp3.OkHttpClient;
 import okhttp3.Request;
 import okhttp3.RequestBody;
@@ -58,6 +63,53 @@ class DeploymentHealthTest {
                     .containsKey("override");
             registration.drain();
             assertThat(requestHealth(app, "")).isEqualTo(503);
+        }
+    }
+
+    @Test
+    void onlyReadinessGroupWaitsForCacheOfEureka() throws IOException {
+        AtomicBoolean isCached = new AtomicBoolean(true);
+        try (MockRegistry registry = MockRegistry.start();
+                HttpInstance cache = HttpInstance.start("eureka", "cache", exchange -> {
+                    if (isCached.get() && exchange.getRequestURI().getPath().endsWith("/delta")) {
+                        HttpInstance.sendResponse(exchange, 200, "{\"applications\":{\"application\":[]}}");
+                    } else {
+                        forward(exchange, registry.uri());
+                    }
+                });
+                var app = TestApplication.start(
+                        "orders",
+                        URI.create("eureka://" + cache.instance().build().authority()),
+                        "management.endpoint.health.probes.enabled=true",
+                        "management.endpoint.health.probes.add-additional-paths=true")) {
+            registrationOf(app).awaitUp(AWAIT_TIMEOUT);
+
+            assertThat(requestHealth(app, "/readiness")).isEqualTo(503);
+            assertThat(send(new Request.Builder().url("http://127.0.0.1:" + TestApplication.port(app) + "/readyz")))
+                    .isEqualTo(503);
+            assertThat(requestHealth(app, "/liveness")).isEqualTo(200);
+            assertThat(requestHealth(app, "")).isEqualTo(200);
+
+            isCached.set(false);
+            await().atMost(Duration.ofSeconds(25)).until(() -> requestHealth(app, "/readiness") == 200);
+        }
+    }
+
+    private static void forward(HttpExchange exchange, URI target) throws IOException {
+        byte[] body = exchange.getRequestBody().readAllBytes();
+        boolean hasBody = exchange.getRequestMethod().matches("POST|PUT");
+        Request request = new Request.Builder()
+                .url(target.resolve(exchange.getRequestURI()).toString())
+                .header("Accept", "application/json")
+                .method(
+                        exchange.getRequestMethod(),
+                        hasBody ? RequestBody.create(body, MediaType.get("application/json")) : null)
+                .build();
+        try (Response response = HTTP.newCall(request).execute()) {
+            byte[] responseBody = response.body().bytes();
+            exchange.sendResponseHeaders(response.code(), responseBody.length == 0 ? -1 : responseBody.length);
+            exchange.getResponseBody().write(responseBody);
+            exchange.close();
         }
     }
 

@@ -82,6 +82,27 @@ class RegisteredStatusTest {
     }
 
     @Test
+    void keepsDrainFromBeforeOrDuringRefusal() {
+        try (ConfigurableApplicationContext app = start("order-service", registry.uri())) {
+            registration(app).update(instance -> instance.status(InstanceStatus.DRAINING));
+            AvailabilityChangeEvent.publish(app, ReadinessState.REFUSING_TRAFFIC);
+            AvailabilityChangeEvent.publish(app, ReadinessState.ACCEPTING_TRAFFIC);
+            assertThat(registration(app).instance().status()).isEqualTo(InstanceStatus.DRAINING);
+
+            registration(app).setStatus(InstanceStatus.UP);
+            AvailabilityChangeEvent.publish(app, ReadinessState.REFUSING_TRAFFIC);
+            registration(app).drain();
+            AvailabilityChangeEvent.publish(app, ReadinessState.ACCEPTING_TRAFFIC);
+            assertThat(registration(app).instance().status()).isEqualTo(InstanceStatus.DRAINING);
+
+            registration(app).setStatus(InstanceStatus.UP);
+            AvailabilityChangeEvent.publish(app, ReadinessState.REFUSING_TRAFFIC);
+            AvailabilityChangeEvent.publish(app, ReadinessState.ACCEPTING_TRAFFIC);
+            assertThat(registration(app).instance().status()).isEqualTo(InstanceStatus.UP);
+        }
+    }
+
+    @Test
     void isUpWithLazyInitializationToo() {
         try (ConfigurableApplicationContext app =
                 start("order-service", registry.uri(), "spring.main.lazy-initialization=true")) {

@@ -11,12 +11,15 @@ import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpHandler;
 import io.rollcall.DiscoveredService;
 import io.rollcall.event.CallAttemptEvent;
+import io.rollcall.http.RollcallHeaders;
 import io.rollcall.http.ServiceCallException;
 import io.rollcall.http.ServiceCallException.Reason;
 import io.rollcall.loadbalancer.policy.RetryPolicy;
 import io.rollcall.loadbalancer.policy.ServicePolicy;
 import io.rollcall.mock.instance.RegistrationRequest;
 import io.rollcall.model.Outcome;
+import io.rollcall.model.RequestContext;
+import io.rollcall.model.ServiceInstance;
 import io.rollcall.spring.testing.Fleet;
 import io.rollcall.testing.HttpInstance;
 import java.io.IOException;
@@ -143,6 +146,41 @@ class CallContractTest {
             await().ignoreExceptions().until(() -> caller.get(service).body().equals("ok"));
         } else {
             assertThatThrownBy(() -> caller.get(service)).hasMessageContaining("timed out");
+        }
+    }
+
+    /** The second instance is a gateway that passes on the header of another instance. */
+    @ParameterizedTest
+    @MethodSource(CLIENTS)
+    void avoidsInstanceThatAnnouncesItsOwnShutdown(ContractClient client) throws Exception {
+        HttpHandler handler = exchange -> {
+            exchange.getResponseHeaders().set(RollcallHeaders.STOPPING, "7,1");
+            HttpInstance.sendResponse(exchange, 200, "ok");
+        };
+        for (int i = 1; i <= 2; i++) {
+            HttpInstance server = HttpInstance.start(service, "u-" + i, handler);
+            sockets.add(server);
+            apps.registry()
+                    .register(RegistrationRequest.of(
+                                    service,
+                                    "127.0.0.1",
+                                    server.instance().build().port())
+                            .id("u-" + i)
+                            .generation(i)
+                            .build());
+        }
+        configure(client, 2, policy -> policy.strategy("round-robin"));
+        DiscoveredService discoveredService = apps.rollcall(client.app()).service(service);
+
+        assertThat(List.of(post(client), post(client)))
+                .extracting(Reply::status)
+                .containsOnly(200);
+
+        if (!client.name().startsWith("`service.call")) { // These senders report no headers.
+            await().atMost(Duration.ofSeconds(25))
+                    .untilAsserted(() -> assertThat(discoveredService.eligibleInstances(RequestContext.empty()))
+                            .extracting(ServiceInstance::id)
+                            .containsExactly("u-2"));
         }
     }
 
