@@ -85,6 +85,13 @@ final class Application extends Workload implements AutoCloseable {
                 .isNotEqualTo(503);
     }
 
+    /** Sends SIGTERM, and fails if a platform would have had to kill the process. */
+    void stopWithin(Duration gracePeriod) {
+        killTime = Instant.now().plus(gracePeriod);
+        process.terminate();
+        awaitExit();
+    }
+
     void awaitExit() {
         waitFor("the exit").until(() -> !process.isAlive() || Instant.now().isAfter(killTime));
         assertThat(process.isAlive()).as("running after the grace period").isFalse();

@@ -5,6 +5,7 @@ import static io.rollcall.production.Waits.waitFor;
 import io.rollcall.testing.process.RealCluster;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import okhttp3.Request;
 import tools.jackson.databind.JsonNode;
@@ -36,6 +37,11 @@ final class Deployment extends Workload {
 
     /** Applies the manifest without waiting. Each call starts a rollout, as a new image with this YAML would. */
     void apply(String applicationYaml) {
+        apply(applicationYaml, spec -> {});
+    }
+
+    /** Applies the manifest, after {@code specChange} has modified the {@code spec} of its Deployment. */
+    void apply(String applicationYaml, Consumer<ObjectNode> specChange) {
         String configuration = "application-" + ++revision + ".yaml";
         TextFiles.write(folder.resolve(configuration), applicationYaml);
         RealCluster.run("chmod -R a+rwX " + folder);
@@ -43,6 +49,7 @@ final class Deployment extends Workload {
         for (JsonNode object : objects.path("items")) {
             if (object.path("kind").asString().equals("Deployment")) {
                 replaceImage(object.withObject("/spec/template/spec"), configuration);
+                specChange.accept(object.withObject("/spec"));
             }
         }
         RealCluster.apply(objects.toString());

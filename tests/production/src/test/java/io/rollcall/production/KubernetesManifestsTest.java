@@ -47,7 +47,7 @@ class KubernetesManifestsTest {
         runStep("rollout", this::rollOutWithSplit);
         runStep("canary", this::startCanary);
         runStep("rollback by deletion", canary::delete);
-        runStep("rollback by a strict route", this::excludeRunningCanary);
+        runStep("rollback by weight", this::excludeRunningCanary);
         runStep("node drain", this::drainNode);
     }
 
