@@ -4,6 +4,7 @@ import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.rollcall.mock.instance.RegistrationRequest;
 import io.rollcall.mock.MockRegistry;
 import io.rollcall.model.RequestContext;
 import io.rollcall.model.ServiceInstance;
@@ -17,7 +18,7 @@ import org.junit.jupiter.api.Test;
 class OwnEnvsTest {
     @AutoClose
     private final MockRegistry registry =
-            MockRegistry.builder().refreshCallers(false).start();
+            MockRegistry.builder().selfPreservation(Duration.ZERO).start();
 
     @AutoClose
     private final Rollcall rollcall =
@@ -47,10 +48,13 @@ class OwnEnvsTest {
     @Test
     void retainsOwnEnvAfterMassExpiryWhileAnotherEnvStaysListed() {
         register(9000, "prod");
-        DiscoveredService users = addUsers("prod", "prod", "staging", "staging", "staging");
+        DiscoveredService users = addUsers("staging", "staging", "staging");
+        for (int i = 0; i < 2; i++) {
+            registry.register(RegistrationRequest.of("users", "127.0.0.1", 8100 + i).id("prod-" + i).env("prod"));
+        }
+        users.awaitInstances(5, AWAIT_TIMEOUT);
 
-        registry.expire("users", "prod-0");
-        registry.expire("users", "prod-1");
+        registry.clock().advance(registry.ttl().plusSeconds(1));
 
         await().untilAsserted(() ->
                 assertThat(users.snapshot().unconfirmed().retained()).containsExactlyInAnyOrder("prod-0", "prod-1"));
