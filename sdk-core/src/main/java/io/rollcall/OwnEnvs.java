@@ -41,6 +41,13 @@ final class OwnEnvs {
         listener.run();
     }
 
+    /** Sets the environment to that of the application's own registration, now and after each update. */
+    void followOnly(ManagedRegistration registration) {
+        Runnable refresh = () -> set(registration.instance().env());
+        registration.setUpdateListener(refresh);
+        refresh.run();
+    }
+
     /** Follows the environment of {@code registration} until the registration ends. */
     ManagedRegistration track(ManagedRegistration registration) {
         Runnable refresh = () -> {

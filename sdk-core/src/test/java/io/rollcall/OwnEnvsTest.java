@@ -4,8 +4,8 @@ import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.rollcall.mock.instance.RegistrationRequest;
 import io.rollcall.mock.MockRegistry;
+import io.rollcall.mock.instance.RegistrationRequest;
 import io.rollcall.model.RequestContext;
 import io.rollcall.model.ServiceInstance;
 import io.rollcall.registration.Registration;
@@ -17,8 +17,11 @@ import org.junit.jupiter.api.Test;
 
 class OwnEnvsTest {
     @AutoClose
-    private final MockRegistry registry =
-            MockRegistry.builder().selfPreservation(Duration.ZERO).start();
+    private final MockRegistry registry = MockRegistry.builder()
+            .ttl(Duration.ofSeconds(2))
+            .heartbeat(Duration.ofMillis(500))
+            .selfPreservation(Duration.ZERO)
+            .start();
 
     @AutoClose
     private final Rollcall rollcall =
@@ -49,12 +52,16 @@ class OwnEnvsTest {
     void retainsOwnEnvAfterMassExpiryWhileAnotherEnvStaysListed() {
         register(9000, "prod");
         DiscoveredService users = addUsers("staging", "staging", "staging");
-        for (int i = 0; i < 2; i++) {
-            registry.register(RegistrationRequest.of("users", "127.0.0.1", 8100 + i).id("prod-" + i).env("prod"));
-        }
-        users.awaitInstances(5, AWAIT_TIMEOUT);
-
-        registry.clock().advance(registry.ttl().plusSeconds(1));
+        // The leases expire in real time, because the registry reports a jump of its clock as a removal.
+        await().until(() -> {
+            for (int i = 0; i < 2; i++) {
+                registry.register(RegistrationRequest.of("users", "127.0.0.1", 8100 + i)
+                        .id("prod-" + i)
+                        .env("prod")
+                        .build());
+            }
+            return users.instances().size() == 5;
+        });
 
         await().untilAsserted(() ->
                 assertThat(users.snapshot().unconfirmed().retained()).containsExactlyInAnyOrder("prod-0", "prod-1"));

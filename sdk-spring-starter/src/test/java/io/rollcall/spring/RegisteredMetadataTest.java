@@ -1,7 +1,11 @@
 package io.rollcall.spring;
 
+import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rollcall.DiscoveredService;
+import io.rollcall.Rollcall;
+import io.rollcall.model.ServiceInstance;
 import io.rollcall.spring.autoconfigure.RollcallAutoConfiguration;
 import io.rollcall.spring.autoconfigure.RollcallRegistrationAutoConfiguration;
 import org.junit.jupiter.api.Test;
@@ -86,6 +90,29 @@ class RegisteredMetadataTest {
                 .run(context -> assertThat(context)
                         .getFailure()
                         .hasStackTraceContaining("expected: none without org.springframework.boot:spring-boot-health"));
+    }
+
+    @Test
+    void callsStayInTheEnvOfTheOwnRegistration() {
+        RegistrationListener promotion = new RegistrationListener() {
+            @Override
+            public ServiceInstance beforeStart(ServiceInstance instance) {
+                return instance.toBuilder().env("staging").build();
+            }
+        };
+        app.withPropertyValues(
+                        "rollcall.instance.env=dev",
+                        "rollcall.also-discover-from[0]=static:users=127.0.0.1:1?env=staging,127.0.0.1:2?env=prod")
+                .withBean(RegistrationListener.class, () -> promotion)
+                .run(context -> {
+                    Rollcall rollcall = context.getBean(Rollcall.class);
+                    DiscoveredService users = rollcall.service("users");
+                    users.awaitInstances(2, AWAIT_TIMEOUT);
+                    assertThat(users.choose().env()).isEqualTo("staging");
+
+                    rollcall.registrations().get(0).update(instance -> instance.env("prod"));
+                    assertThat(users.choose().env()).isEqualTo("prod");
+                });
     }
 
     private static java.util.Map<String, String> registeredMetadata(RollcallRegistration registration) {

@@ -30,7 +30,7 @@ class ProductionPageTest {
                 .matcher(pom)
                 .results()
                 .map(match -> match.group(1) + ":" + match.group(2))
-                .filter(dependency -> !dependency.matches(".*-(eureka|nacos|kubernetes)"))
+                .filter(dependency -> !dependency.matches(".*-(etcd|eureka|nacos|kubernetes|zookeeper)"))
                 .toList();
 
         assertThat(ProductionPage.find("```text\n(.*?)```").lines())

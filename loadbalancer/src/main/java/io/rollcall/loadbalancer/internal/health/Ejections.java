@@ -9,7 +9,6 @@ import java.time.Duration;
 
 /** Starts and ends the ejections that a failure score or the client demands. The balancer's lock must be held. */
 final class Ejections {
-    private static final long CLIENT_EJECTION_NANOS = Duration.ofSeconds(30).toNanos();
 
     private final EjectionEvents events;
     private final Symptom failures;
@@ -47,7 +46,7 @@ final class Ejections {
         return ejection != null && ejection.cause() == Cause.FAILING;
     }
 
-    boolean ejectForClient(TrackedCandidate candidate, String reason, PlanInputs inputs, long now) {
+    boolean ejectForClient(TrackedCandidate candidate, String reason, Duration duration, PlanInputs inputs, long now) {
         // If all instances of a lane were ejected, the shared instances would hide the lane's failures.
         boolean isInLane = inputs.laneOf(candidate) != null;
         boolean hasPeer = inputs.candidates().stream()
@@ -57,7 +56,7 @@ final class Ejections {
             return false;
         }
         long maxNanos = inputs.policy().outlierDetection().maxEjection().toNanos();
-        eject(candidate, Cause.CLIENT, reason, Math.min(CLIENT_EJECTION_NANOS, maxNanos), now);
+        eject(candidate, Cause.CLIENT, reason, Math.min(duration.toNanos(), maxNanos), now);
         return true;
     }
 

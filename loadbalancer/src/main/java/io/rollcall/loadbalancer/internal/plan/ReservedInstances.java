@@ -48,6 +48,9 @@ final class ReservedInstances {
         List<Subset> reservedSubsets = new ArrayList<>();
         for (FailoverOrder order : orders) {
             Route route = order.route();
+            if (route.condition() == null) {
+                ordinarySubsets.addAll(route.fallbacks());
+            }
             for (Destination destination : route.destinations()) {
                 if (route.condition() == null && destination.weight() > 0) {
                     ordinarySubsets.add(destination.subset());

@@ -87,7 +87,7 @@ public final class LeftoverKeyCheck {
 
     private void checkSwitch(String key) {
         if (!settings.getBoolean(key, true) && !settings.isSet(ENABLED)) {
-            reject(key, "in the registry", "To keep it out, set " + ENABLED + "=false next to the key.");
+            reject(key, "in the registry", "To keep the application out, set " + ENABLED + "=false next to the key.");
         }
     }
 
