@@ -5,9 +5,11 @@ import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 import static org.awaitility.Awaitility.await;
 
+import io.rollcall.call.CallRequest;
 import io.rollcall.event.InstrumentationListener;
 import io.rollcall.event.InvalidEntriesEvent;
 import io.rollcall.loadbalancer.Explanation;
@@ -18,8 +20,10 @@ import io.rollcall.model.ServiceInstance;
 import io.rollcall.model.ServiceSnapshot.Source;
 import io.rollcall.testing.LongTimeouts;
 import io.rollcall.testing.PushedSnapshots;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
@@ -73,6 +77,29 @@ class AllowedInstancesTest {
                     .containsExactlyInAnyOrder(
                             tuple("out", "host: \"192.0.2.1\"" + rule),
                             tuple("loopback", "host: \"127.0.0.1\"" + rule));
+        }
+    }
+
+    @Test
+    @Tag("F43")
+    void checksHostNameBeforeAnotherClientResolvesIt() throws IOException {
+        CallRequest post = CallRequest.http("POST", "/orders");
+        List<String> hosts = new CopyOnWriteArrayList<>();
+        registry.add("users", "http://localhost:1", instance -> {});
+        try (Rollcall caller = builder().allowedNetworks("10.0.0.0/8").build();
+                Rollcall localCaller =
+                        builder().allowedNetworks("127.0.0.0/8", "::1/128").build()) {
+            DiscoveredService users = caller.service("users");
+
+            assertThatThrownBy(() -> users.call(post, attempt -> hosts.add("blocking")))
+                    .hasMessageContaining("an address in allowedNetworks [10.0.0.0/8]");
+            assertThat(users.callAsync(post, attempt -> CompletableFuture.completedFuture(hosts.add("async"))))
+                    .failsWithin(AWAIT_TIMEOUT);
+            localCaller
+                    .service("users")
+                    .call(post, attempt -> hosts.add(attempt.instance().host()));
+
+            assertThat(hosts).containsExactly("localhost");
         }
     }
 

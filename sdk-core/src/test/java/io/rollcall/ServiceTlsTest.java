@@ -171,6 +171,18 @@ class ServiceTlsTest {
                 .hasCauseInstanceOf(SSLPeerUnverifiedException.class);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"userservice", "user.service"})
+    void nameFromEnvironmentVariableProtectsServiceWithDash(String spelling) {
+        HttpInstance cleartext = startCleartextInstance();
+        Rollcall rollcall = connect(
+                "user-service=" + authority(cleartext), builder -> builder.expectedTlsName(spelling, "users.internal"));
+
+        assertThatThrownBy(() -> call(rollcall.httpClient(), "http://user-service/"))
+                .isInstanceOf(IOException.class);
+        assertThat(cleartext.requests()).isEmpty();
+    }
+
     @Test
     void registryChoosesNameUnlessCallerExpectsOne() throws Exception {
         Certificate certificate = Certificate.shared("billing");

@@ -214,9 +214,17 @@ class LoadShedderTest {
     @Test
     void marksRejectionSoThatPostCanBeRetried() {
         Map<String, String> headers = new HashMap<>();
-        LoadShedder.setRejectionHeaders(headers::put);
+        LoadShedder.setRejectionHeaders("POST", headers::put);
 
         assertThat(headers).containsOnly(Map.entry("Retry-After", "1"), Map.entry(RollcallHeaders.REFUSED, "true"));
+    }
+
+    @Test
+    void doesNotMarkGetBecauseItMayBeTheRedirectOfProcessedPost() {
+        Map<String, String> headers = new HashMap<>();
+        LoadShedder.setRejectionHeaders("GET", headers::put);
+
+        assertThat(headers).containsOnly(Map.entry("Retry-After", "1"));
     }
 
     @Test

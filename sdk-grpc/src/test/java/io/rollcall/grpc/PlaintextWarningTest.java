@@ -1,6 +1,7 @@
 package io.rollcall.grpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grpc.Grpc;
 import io.grpc.ManagedChannel;
@@ -13,8 +14,6 @@ import okhttp3.tls.HeldCertificate;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.parallel.Isolated;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 
@@ -23,10 +22,19 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 class PlaintextWarningTest {
     private static final String WARNING = "A gRPC channel to greeter does not use TLS";
 
-    @ParameterizedTest
-    @ValueSource(strings = {"GREETER", "*"})
-    void warnsOnceForSecureService(String name, CapturedOutput output) throws IOException {
-        try (GreeterFleet fleet = new GreeterFleet(builder -> builder.secureServices(name))) {
+    @Test
+    void callToServiceThatIsListedByNameFails() throws IOException {
+        try (GreeterFleet fleet = new GreeterFleet(builder -> builder.secureServices("GREETER"))) {
+            fleet.startServer("a");
+
+            assertThatThrownBy(() -> GreeterServer.greet(fleet.channel()))
+                    .hasMessageStartingWith("UNAUTHENTICATED: The channel to greeter uses plaintext");
+        }
+    }
+
+    @Test
+    void warnsOnceIfAllServicesAreSecure(CapturedOutput output) throws IOException {
+        try (GreeterFleet fleet = new GreeterFleet(builder -> builder.secureServices("*"))) {
             fleet.startServer("a");
             GreeterServer.greet(fleet.channel());
             GreeterServer.greet(fleet.channel());

@@ -28,4 +28,7 @@ public interface ManagedAttempt extends CallAttempt {
      * failure still decides the result of the call.
      */
     void ignoreOutcome();
+
+    /** Reports that the client has given up before it asked for the body, so no instance can process the request. */
+    void markUnsent();
 }

@@ -11,6 +11,7 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.NameResolver;
 import io.grpc.Status;
+import io.rollcall.InternalRollcall;
 import io.rollcall.Rollcall;
 import io.rollcall.call.Deadline;
 import java.time.Duration;
@@ -56,6 +57,10 @@ public final class CallInterceptor implements ClientInterceptor {
     public <Q, R> ClientCall<Q, R> interceptCall(MethodDescriptor<Q, R> method, CallOptions callOptions, Channel next) {
         CallOptions options =
                 method.getType() == MethodDescriptor.MethodType.UNARY ? withTimeout(callOptions) : callOptions;
+        String name = service;
+        if (name != null && InternalRollcall.isListedAsSecure(rollcall, name)) {
+            options = EncryptionCheck.addTo(options, name);
+        }
         io.grpc.Deadline callDeadline = options.getDeadline();
         io.grpc.Deadline inheritedDeadline = incomingDeadline();
         if (inheritedDeadline == null || (callDeadline != null && callDeadline.isBefore(inheritedDeadline))) {

@@ -37,7 +37,7 @@ public final class PlaintextWarning extends ClientTransportFilter {
         if (!usesTls && service != null && rollcall.requiresTls(service) && markAsWarned(service)) {
             LOG.warn(
                     "A gRPC channel to {} does not use TLS, although secureServices or expectedTlsName covers that"
-                            + " service. These settings do not apply to gRPC. Next: give the channel TLS credentials"
+                            + " service. These settings do not enable TLS for gRPC. Next: give the channel TLS credentials"
                             + " instead of using plaintext.",
                     service);
         }

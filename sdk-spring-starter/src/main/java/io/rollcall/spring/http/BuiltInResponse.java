@@ -46,6 +46,9 @@ final class BuiltInResponse implements ClientHttpResponse {
             headerMap.remove(HttpHeaders.CONTENT_ENCODING);
             headerMap.remove(HttpHeaders.CONTENT_LENGTH);
         }
+        // These describe the connection. If a controller passes them on, HTTP/2 clients reject its response.
+        List.of(HttpHeaders.CONNECTION, "Keep-Alive", HttpHeaders.TRANSFER_ENCODING)
+                .forEach(headerMap::remove);
         HttpHeaders httpHeaders = new HttpHeaders();
         headerMap.forEach(httpHeaders::addAll);
         this.headers = HttpHeaders.readOnlyHttpHeaders(httpHeaders);

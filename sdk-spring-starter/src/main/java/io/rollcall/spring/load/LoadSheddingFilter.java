@@ -24,7 +24,8 @@ final class LoadSheddingFilter extends OncePerRequestFilter {
     @Override
     protected void doFilterInternal(HttpServletRequest request, HttpServletResponse response, FilterChain chain)
             throws ServletException, IOException {
-        Optional<Admitted> permit = gate.get().admit(path(request), request::getHeader, response::setHeader);
+        Optional<Admitted> permit =
+                gate.get().admit(request.getMethod(), path(request), request::getHeader, response::setHeader);
         if (permit.isPresent()) {
             RequestEnd.serve(request, response, chain, permit.get()::end);
         } else {

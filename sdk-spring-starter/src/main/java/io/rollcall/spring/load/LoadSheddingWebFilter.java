@@ -31,7 +31,8 @@ class LoadSheddingWebFilter implements WebFilter, Ordered {
         HttpHeaders headers = exchange.getRequest().getHeaders();
         ServerHttpResponse response = exchange.getResponse();
         String path = exchange.getRequest().getPath().pathWithinApplication().value();
-        Optional<Admitted> permit = gate.admit(path, headers::getFirst, response.getHeaders()::set);
+        Optional<Admitted> permit = gate.admit(
+                exchange.getRequest().getMethod().name(), path, headers::getFirst, response.getHeaders()::set);
         if (permit.isEmpty()) {
             response.setStatusCode(HttpStatus.SERVICE_UNAVAILABLE);
             return response.setComplete();

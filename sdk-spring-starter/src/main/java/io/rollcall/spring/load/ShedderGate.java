@@ -20,6 +20,7 @@ record ShedderGate(LoadShedder shedder, List<String> loadSheddingExemptPaths, bo
 
     /** Admits or rejects a request. For a rejected request, sets the response headers and returns an empty optional. */
     Optional<Admitted> admit(
+            String method,
             String path,
             Function<String, @Nullable String> requestHeaders,
             BiConsumer<String, String> responseHeaders) {
@@ -32,7 +33,7 @@ record ShedderGate(LoadShedder shedder, List<String> loadSheddingExemptPaths, bo
         }
         Optional<Admitted> permit = shedder.admit(requestHeaders);
         if (permit.isEmpty()) {
-            LoadShedder.setRejectionHeaders(responseHeaders);
+            LoadShedder.setRejectionHeaders(method, responseHeaders);
         }
         return permit;
     }

@@ -27,6 +27,7 @@ import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.http.client.autoconfigure.HttpClientAutoConfiguration;
 import org.springframework.boot.ssl.DefaultSslBundleRegistry;
 import org.springframework.boot.ssl.SslBundle;
+import org.springframework.boot.ssl.SslOptions;
 import org.springframework.boot.ssl.pem.PemSslStoreBundle;
 import org.springframework.boot.ssl.pem.PemSslStoreDetails;
 import org.springframework.boot.test.context.FilteredClassLoader;
@@ -92,6 +93,29 @@ class SslBundlesTest {
                     bundles.updateBundle("services", bundle(usersCertificate, true));
 
                     assertThat(clients.get("https://users/")).isEqualTo(ALL_AUTHENTICATED);
+                });
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"spring.http.clients.ssl.bundle", "rollcall.service-tls.bundle"})
+    void connectionUsesProtocolAndCipherOfBundle(String property) {
+        String cipher = "TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256";
+        SslOptions options = SslOptions.of(new String[] {"UNKNOWN", cipher}, new String[] {"TLSv1.2"});
+        bundles.registerBundle(
+                "services", SslBundle.of(bundle(usersCertificate, false).getStores(), null, options));
+
+        app.withPropertyValues(property + "=services", "rollcall.service-tls.expected-name={service}.prod.internal")
+                .run(context -> {
+                    Request request =
+                            new Request.Builder().url("https://users/").build();
+                    try (Response response = context.getBean(Clients.class)
+                            .okHttp()
+                            .newCall(request)
+                            .execute()) {
+                        assertThat(response.handshake().tlsVersion().javaName()).isEqualTo("TLSv1.2");
+                        assertThat(response.handshake().cipherSuite().javaName())
+                                .isEqualTo(cipher);
+                    }
                 });
     }
 

@@ -3,8 +3,10 @@ package io.rollcall.registry.security;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
 
 /**
@@ -13,9 +15,16 @@ import javax.net.ssl.SSLSocketFactory;
  */
 final class CurrentTlsSockets extends SSLSocketFactory {
     private final Supplier<SSLContext> context;
+    private final Consumer<SSLSocket> options;
 
-    CurrentTlsSockets(Supplier<SSLContext> context) {
+    CurrentTlsSockets(Supplier<SSLContext> context, Consumer<SSLSocket> options) {
         this.context = context;
+        this.options = options;
+    }
+
+    private Socket configure(Socket socket) {
+        options.accept((SSLSocket) socket);
+        return socket;
     }
 
     private SSLSocketFactory currentFactory() {
@@ -34,31 +43,31 @@ final class CurrentTlsSockets extends SSLSocketFactory {
 
     @Override
     public Socket createSocket() throws IOException {
-        return currentFactory().createSocket();
+        return configure(currentFactory().createSocket());
     }
 
     @Override
     public Socket createSocket(Socket socket, String host, int port, boolean autoClose) throws IOException {
-        return currentFactory().createSocket(socket, host, port, autoClose);
+        return configure(currentFactory().createSocket(socket, host, port, autoClose));
     }
 
     @Override
     public Socket createSocket(String host, int port) throws IOException {
-        return currentFactory().createSocket(host, port);
+        return configure(currentFactory().createSocket(host, port));
     }
 
     @Override
     public Socket createSocket(String host, int port, InetAddress localAddress, int localPort) throws IOException {
-        return currentFactory().createSocket(host, port, localAddress, localPort);
+        return configure(currentFactory().createSocket(host, port, localAddress, localPort));
     }
 
     @Override
     public Socket createSocket(InetAddress host, int port) throws IOException {
-        return currentFactory().createSocket(host, port);
+        return configure(currentFactory().createSocket(host, port));
     }
 
     @Override
     public Socket createSocket(InetAddress host, int port, InetAddress localAddress, int localPort) throws IOException {
-        return currentFactory().createSocket(host, port, localAddress, localPort);
+        return configure(currentFactory().createSocket(host, port, localAddress, localPort));
     }
 }

@@ -1,13 +1,16 @@
 package io.rollcall.registry.security;
 
+import io.rollcall.model.Internal;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
@@ -35,10 +38,26 @@ import org.jspecify.annotations.Nullable;
 public final class Tls {
     private final Supplier<SSLContext> context;
     private final X509TrustManager trust;
+    private final Consumer<SSLSocket> options;
 
     private Tls(Supplier<SSLContext> context, X509TrustManager trust) {
+        this(context, trust, socket -> {});
+    }
+
+    private Tls(Supplier<SSLContext> context, X509TrustManager trust, Consumer<SSLSocket> options) {
         this.context = context;
         this.trust = trust;
+        this.options = options;
+    }
+
+    /**
+     * Returns a copy that applies {@code options} to each new socket.
+     *
+     * @hidden
+     */
+    @Internal
+    public Tls withOptions(Consumer<SSLSocket> options) {
+        return new Tls(context, trust, options);
     }
 
     /**
@@ -75,7 +94,7 @@ public final class Tls {
      * same factory. The sockets do not verify host names, so the HTTP client must verify them.
      */
     public SSLSocketFactory socketFactory() {
-        return new CurrentTlsSockets(context);
+        return new CurrentTlsSockets(context, options);
     }
 
     /**

@@ -19,7 +19,11 @@ public record SecureServices(Set<String> names) {
 
     /** Returns whether {@code service} is listed, ignoring case. */
     public boolean contains(String service) {
-        return names.contains(ALL) || names.contains(service.toLowerCase(Locale.ROOT));
+        return names.contains(ALL) || hasName(service);
+    }
+
+    public boolean hasName(String service) {
+        return names.contains(service.toLowerCase(Locale.ROOT));
     }
 
     /** Returns {@code view} with all instances marked as secure, or unchanged if its service is not listed. */

@@ -79,7 +79,7 @@ class SheddingInstancesTest {
         Semaphore permits = new Semaphore(maxConcurrency);
         return exchange -> {
             if (!permits.tryAcquire()) {
-                LoadShedder.setRejectionHeaders(exchange.getResponseHeaders()::set);
+                LoadShedder.setRejectionHeaders(exchange.getRequestMethod(), exchange.getResponseHeaders()::set);
                 HttpInstance.sendResponse(exchange, 503, "full");
                 return;
             }

@@ -114,6 +114,7 @@ final class Instance {
         Optional<LoadShedder.Admitted> admission = shedder.admit(exchange.getRequestHeaders()::getFirst);
         if (admission.isEmpty()) {
             LoadShedder.setRejectionHeaders(
+                    exchange.getRequestMethod().toString(),
                     (name, value) -> exchange.getResponseHeaders().put(new HttpString(name), value));
             exchange.setStatusCode(503).endExchange();
             return false;

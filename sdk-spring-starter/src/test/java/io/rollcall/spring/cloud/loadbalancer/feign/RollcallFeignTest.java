@@ -1,18 +1,24 @@
 package io.rollcall.spring.cloud.loadbalancer.feign;
 
+import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.AppenderBase;
 import ch.qos.logback.core.read.ListAppender;
 import feign.Client;
+import feign.Request;
 import feign.Response;
 import feign.RetryableException;
+import io.rollcall.Rollcall;
 import io.rollcall.http.ServiceCallException;
 import io.rollcall.mock.MockRegistry;
 import io.rollcall.spring.autoconfigure.RollcallAutoConfiguration;
 import io.rollcall.spring.cloud.loadbalancer.RollcallLoadBalancerAutoConfiguration;
+import io.rollcall.spring.internal.call.BalancedServices;
 import io.rollcall.spring.testing.Fleet;
 import io.rollcall.spring.testing.RecordedLifecycle;
 import io.rollcall.testing.LongTimeouts;
@@ -20,10 +26,13 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 import org.springframework.aop.Advisor;
@@ -37,8 +46,10 @@ import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.cloud.client.discovery.simple.SimpleDiscoveryClientAutoConfiguration;
 import org.springframework.cloud.client.loadbalancer.LoadBalancerAutoConfiguration;
+import org.springframework.cloud.client.loadbalancer.LoadBalancerClient;
 import org.springframework.cloud.commons.util.UtilAutoConfiguration;
 import org.springframework.cloud.loadbalancer.config.BlockingLoadBalancerClientAutoConfiguration;
+import org.springframework.cloud.loadbalancer.support.LoadBalancerClientFactory;
 import org.springframework.cloud.openfeign.EnableFeignClients;
 import org.springframework.cloud.openfeign.FeignAutoConfiguration;
 import org.springframework.cloud.openfeign.FeignClient;
@@ -121,6 +132,63 @@ class RollcallFeignTest {
             assertThat(calls.subList(calls.size() - 6, calls.size()))
                     .containsExactly(
                             "start", "request u-1", "FAILED u-1", "start", "request u-2", "SUCCESS u-2 200 OK");
+        });
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1s, 1001", "3s, 2001", "9s, 3001", "60s, 10000"})
+    void connectTimeoutLeavesTimeForAnotherInstance(String timeout, int expectedMillis) {
+        List<Integer> connectTimeouts = new ArrayList<>();
+        Client library = (request, options) -> {
+            connectTimeouts.add(options.connectTimeoutMillis());
+            return Response.builder().request(request).status(200).build();
+        };
+        app.withPropertyValues("rollcall.defaults.timeout=" + timeout).run(context -> {
+            context.getBean(Rollcall.class).service("user-service").awaitInstances(2, AWAIT_TIMEOUT);
+            Client client = new RollcallFeignClient(
+                    library,
+                    library,
+                    context.getBean(BalancedServices.class),
+                    context.getBean(LoadBalancerClient.class),
+                    context.getBean(LoadBalancerClientFactory.class),
+                    List.of());
+            Request get = Request.create(Request.HttpMethod.GET, "http://user-service/", Map.of(), null, null, null);
+
+            client.execute(get, new Request.Options()).close();
+
+            assertThat(connectTimeouts).containsExactly(expectedMillis);
+        });
+    }
+
+    @Test
+    void attemptLoggerNamesInstanceAndStatusOnceItIsEnabled() {
+        Logger logger = (Logger) LoggerFactory.getLogger("io.rollcall.attempts");
+        List<String> lines = new CopyOnWriteArrayList<>();
+        AppenderBase<ILoggingEvent> appender = new AppenderBase<>() {
+            @Override
+            protected void append(ILoggingEvent event) {
+                lines.add(event.getFormattedMessage());
+            }
+        };
+        appender.start();
+        logger.addAppender(appender);
+        users.kill(1);
+        app.run(context -> {
+            readBody(context.getBean(Users.class).get());
+            assertThat(lines).isEmpty();
+
+            logger.setLevel(Level.TRACE);
+            try {
+                readBody(context.getBean(Users.class).get());
+            } finally {
+                logger.setLevel(null);
+                logger.detachAppender(appender);
+            }
+
+            String address = users.instance(2).instance().build().authority();
+            assertThat(lines)
+                    .anyMatch(
+                            line -> line.startsWith("GET http://user-service/... to u-2 " + address + ": status 200"));
         });
     }
 

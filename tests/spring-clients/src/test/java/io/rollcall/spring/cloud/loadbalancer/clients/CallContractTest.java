@@ -284,9 +284,15 @@ class CallContractTest {
         assertThat(users.requests()).isOne();
     }
 
+    static Stream<ContractClient> clientsThatNeedNoProbe() {
+        return clients().stream()
+                .filter(client -> !client.readDocumentedCell("retries", "Evidence that a POST was not sent")
+                        .equals("probe"));
+    }
+
     @ParameterizedTest
-    @MethodSource(CLIENTS)
-    void onlyProbeMisjudgesInstanceThatStopsAfterRedirecting(ContractClient client) throws Exception {
+    @MethodSource("clientsThatNeedNoProbe")
+    void postIsStoredOnceWhenInstanceStopsAfterRedirecting(ContractClient client) throws Exception {
         AtomicInteger orders = new AtomicInteger();
         String deadUrl = deadUrl();
         startOneShotInstance(orders, deadUrl);
@@ -295,9 +301,27 @@ class CallContractTest {
 
         Throwable thrown = catchThrowable(() -> post(client));
 
-        boolean probes = client.readDocumentedCell("retries", "Evidence that a POST was not sent")
-                .contains("probe");
-        assertThat(orders).as("after %s", thrown).hasValueBetween(1, probes ? 2 : 1);
+        assertThat(orders).as("after %s", thrown).hasValue(1);
+    }
+
+    @ParameterizedTest
+    @MethodSource(CLIENTS)
+    void writeIsRepeatedAfter504OnlyWithIdempotencyKey(ContractClient client) throws Exception {
+        HttpHandler handler = exchange -> {
+            exchange.getRequestBody().readAllBytes();
+            HttpInstance.sendResponse(exchange, 504, "still running");
+        };
+        users.add("1.0.0", handler);
+        users.add("1.0.0", handler);
+        configure(client, 2, policy -> policy);
+        TestedClient caller = client.client().apply(apps);
+
+        caller.send("PUT", service, "/", Map.of("Content-Type", "text/plain"), "note");
+        caller.send("DELETE", service, "/", Map.of(), null);
+        assertThat(users.requests()).isEqualTo(2);
+
+        caller.send("DELETE", service, "/", Map.of(RollcallHeaders.IDEMPOTENCY_KEY, "1"), null);
+        assertThat(users.requests()).isEqualTo(4);
     }
 
     @ParameterizedTest
