@@ -1,6 +1,5 @@
 package io.rollcall.spring.autoconfigure;
 
-import io.rollcall.Rollcall;
 import java.time.Duration;
 import java.util.List;
 import org.springframework.boot.cloud.CloudPlatform;
@@ -34,14 +33,12 @@ class PodDrainDelay implements ApplicationListener<ApplicationReadyEvent> {
     }
 
     /** Returns the delay, which is zero unless one of {@code rollcalls} uses Kubernetes. */
-    Duration get(List<Rollcall> rollcalls) {
+    Duration get(List<String> registryUrls) {
         Environment environment = context.getEnvironment();
         if (!wasReady
                 || !CloudPlatform.KUBERNETES.isActive(environment)
                 || !environment.containsProperty("local.server.port")
-                || rollcalls.stream()
-                        .flatMap(rollcall -> rollcall.discoveryRegistries().stream())
-                        .noneMatch(url -> url.startsWith("kubernetes"))) {
+                || registryUrls.stream().noneMatch(url -> url.startsWith("kubernetes"))) {
             return Duration.ZERO;
         }
         Duration delay = Binder.get(environment)

@@ -21,7 +21,7 @@ import org.springframework.boot.health.contributor.Status;
  * health indicator or a readiness state would also affect {@code /actuator/health}, which many teams probe for
  * liveness. This class is thread-safe.
  */
-final class DelayedReadinessGroups implements HealthEndpointGroups, AdditionalPathsMapper {
+class DelayedReadinessGroups implements HealthEndpointGroups, AdditionalPathsMapper {
     private static final String READINESS = "readiness";
 
     private final HealthEndpointGroups groups;
