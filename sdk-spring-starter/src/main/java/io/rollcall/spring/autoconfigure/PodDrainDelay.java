@@ -32,7 +32,7 @@ class PodDrainDelay implements ApplicationListener<ApplicationReadyEvent> {
         }
     }
 
-    /** Returns the delay, which is zero unless one of {@code rollcalls} uses Kubernetes. */
+    /** Returns the delay, which is zero unless Kubernetes is one of the registries. */
     Duration get(List<String> registryUrls) {
         Environment environment = context.getEnvironment();
         if (!wasReady
