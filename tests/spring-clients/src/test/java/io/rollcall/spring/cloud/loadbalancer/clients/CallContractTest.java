@@ -29,6 +29,7 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CancellationException;
@@ -284,10 +285,15 @@ class CallContractTest {
         assertThat(users.requests()).isOne();
     }
 
-    static Stream<ContractClient> clientsThatNeedNoProbe() {
-        return clients().stream()
-                .filter(client -> !client.readDocumentedCell("retries", "Evidence that a POST was not sent")
-                        .equals("probe"));
+    static List<ContractClient> clientsThatNeedNoProbe() throws IOException {
+        List<ContractClient> clients = new ArrayList<>();
+        for (ContractClient client : clients()) {
+            if (!client.readDocumentedCell("retries", "Evidence that a POST was not sent")
+                    .equals("probe")) {
+                clients.add(client);
+            }
+        }
+        return clients;
     }
 
     @ParameterizedTest
