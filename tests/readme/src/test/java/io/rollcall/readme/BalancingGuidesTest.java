@@ -14,6 +14,7 @@ import io.rollcall.loadbalancer.Selection;
 import io.rollcall.loadbalancer.policy.ServicePolicy;
 import io.rollcall.loadbalancer.route.Route;
 import io.rollcall.loadbalancer.route.Subset;
+import io.rollcall.model.Outcome;
 import io.rollcall.model.RequestContext;
 import io.rollcall.model.ServiceInstance;
 import io.rollcall.spring.autoconfigure.RollcallAutoConfiguration;
@@ -41,16 +42,17 @@ class BalancingGuidesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"### Roll back", "## Route by header"})
-    void canaryGetsNoCallOrRetryWhileStableVersionFails(String heading) throws IOException {
+    void canaryGetsNoCallOrRetryWhileStableVersionFailsHalfOfTheCalls(String heading) throws IOException {
         createRunner("routing.md", heading).run(context -> {
             DiscoveredService users = context.getBean(Rollcall.class).service("user-service");
             for (int i = 0; i < 100; i++) {
                 Selection selection = users.select(RequestContext.empty());
-                selection.failed();
-                selection.eject("broken");
+                selection.complete(i % 2 == 0 ? Outcome.SERVER_ERROR : Outcome.SUCCESS);
 
                 assertThat(selection.instance().version()).isEqualTo("1.4.0");
-                assertThat(selection.next()).isEmpty();
+                if (i % 2 == 0) {
+                    assertThat(selection.next()).isEmpty();
+                }
             }
         });
     }

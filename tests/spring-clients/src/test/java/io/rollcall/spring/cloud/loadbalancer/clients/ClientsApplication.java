@@ -40,6 +40,7 @@ import org.springframework.http.client.SimpleClientHttpRequestFactory;
 import org.springframework.http.client.reactive.ClientHttpConnector;
 import org.springframework.http.client.reactive.JdkClientHttpConnector;
 import org.springframework.http.client.reactive.ReactorClientHttpConnector;
+import org.springframework.web.bind.annotation.DeleteMapping;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.PutMapping;
@@ -143,6 +144,9 @@ class ClientsApplication {
 
         @PostMapping
         Response postWithoutBody(URI uri, @RequestHeader Map<String, String> headers);
+
+        @DeleteMapping
+        Response delete(URI uri, @RequestHeader Map<String, String> headers);
 
         @PutMapping
         Response put(URI uri, @RequestHeader Map<String, String> headers, @RequestBody String body);
@@ -266,7 +270,11 @@ class ClientsApplication {
     private static Response sendWithFeign(
             FeignUsers users, String method, URI uri, Map<String, String> headers, @Nullable String body) {
         if (body == null) {
-            return method.equals("POST") ? users.postWithoutBody(uri, headers) : users.get(uri, headers);
+            return switch (method) {
+                case "POST" -> users.postWithoutBody(uri, headers);
+                case "DELETE" -> users.delete(uri, headers);
+                default -> users.get(uri, headers);
+            };
         }
         return method.equals("PUT") ? users.put(uri, headers, body) : users.post(uri, headers, body);
     }
