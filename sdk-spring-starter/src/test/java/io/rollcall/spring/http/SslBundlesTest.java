@@ -32,6 +32,7 @@ import org.springframework.boot.ssl.pem.PemSslStoreBundle;
 import org.springframework.boot.ssl.pem.PemSslStoreDetails;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.util.StringUtils;
 import org.springframework.web.client.RestClient;
 
 /** Tests which SSL bundle the injected built-in clients use. */
@@ -117,6 +118,25 @@ class SslBundlesTest {
                                 .isEqualTo(cipher);
                     }
                 });
+    }
+
+    @ParameterizedTest
+    @CsvSource({"ECDHE-ECDSA-AES128-GCM-SHA256, false", "TLS_ECDHE_ECDSA_WITH_AES_256_CBC_SHA384, false", "'', true"})
+    void startsOnlyIfOptionsAllowSomeConnection(String ciphers, boolean starts) {
+        SslOptions options = SslOptions.of(StringUtils.commaDelimitedListToStringArray(ciphers), null);
+        bundles.registerBundle(
+                "services", SslBundle.of(bundle(usersCertificate, false).getStores(), null, options));
+
+        app.withPropertyValues("rollcall.service-tls.bundle=services").run(context -> {
+            if (starts) {
+                assertThat(context).hasNotFailed();
+            } else {
+                assertThat(context)
+                        .getFailure()
+                        .hasStackTraceContaining("by its Java name")
+                        .hasStackTraceContaining(ciphers);
+            }
+        });
     }
 
     @Test
