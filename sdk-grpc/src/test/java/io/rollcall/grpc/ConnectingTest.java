@@ -291,6 +291,24 @@ class ConnectingTest {
         });
     }
 
+    @Test
+    @Tag("extended")
+    void waitsForSlowConnectionToReservedInstanceIfNoOtherServesGrpc() throws IOException {
+        addStalledInstances(1, "new");
+        fleet.rollcall
+                .registrations()
+                .get(0)
+                .update(instance -> instance.port("grpc", instance.build().port()));
+        register(1, "old");
+        awaitInstances();
+        await().until(() -> fleet.rollcall.service("greeter").instances().stream()
+                .anyMatch(instance -> instance.metadata("port.grpc") != null));
+        setPolicy(ServicePolicy.builder()
+                .route(Route.split().add(100, Subset.zone("old")).add(0, Subset.zone("new"))));
+
+        assertThat(outcomeOf(startCall(fleet.channel(), Duration.ofSeconds(2)))).isEqualTo("DEADLINE_EXCEEDED");
+    }
+
     private void addServer(String name, String zone, ServingStatus status) throws IOException {
         HealthStatusManager health = new HealthStatusManager();
         health.setStatus("", status);
