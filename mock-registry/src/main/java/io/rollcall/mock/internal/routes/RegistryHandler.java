@@ -37,7 +37,6 @@ import io.rollcall.mock.internal.store.LeaseConfig;
 import io.rollcall.mock.internal.store.Snapshot;
 import io.undertow.server.HttpHandler;
 import io.undertow.server.HttpServerExchange;
-import io.undertow.server.handlers.GracefulShutdownHandler;
 import io.undertow.server.handlers.PathTemplateHandler;
 import io.undertow.util.Methods;
 import java.net.UnknownHostException;
@@ -46,6 +45,8 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 
 /** The root HTTP handler, which checks each request and dispatches it to a route. The handler never blocks. */
 public final class RegistryHandler implements HttpHandler {
@@ -61,7 +62,10 @@ public final class RegistryHandler implements HttpHandler {
     private final TokenPolicy tokens;
     private final ConnectionGate gate;
     private final PageRoutes pageRoutes;
-    private final GracefulShutdownHandler routes;
+    private final PathTemplateHandler routes;
+    /** Each pending request holds one permit, so that the shutdown can wait by acquiring all permits. */
+    private final Semaphore permits = new Semaphore(Integer.MAX_VALUE);
+
     private volatile boolean stopping;
 
     /**
@@ -110,8 +114,7 @@ public final class RegistryHandler implements HttpHandler {
                 new DialectRoutes(dialects, store, waitingQueries, gate, body, responder, errors, metrics, interceptor);
         this.pageRoutes = new PageRoutes(
                 store, leases, writer, responder, body, faults, journal, unsentBytes, config.allowsWebUiControls());
-        PathTemplateHandler paths = new PathTemplateHandler(
-                        dialectRoutes.createHandler(RegistryHandler::rejectUnknownPath), false)
+        this.routes = new PathTemplateHandler(dialectRoutes.createHandler(RegistryHandler::rejectUnknownPath), false)
                 .add("/services", MethodRouter.get(operation(SERVICES, services::listServices)))
                 .add("/services/register", MethodRouter.only(Methods.POST, operation(REGISTER, instances::register)))
                 .add(
@@ -131,8 +134,7 @@ public final class RegistryHandler implements HttpHandler {
                 .add("/metrics", MethodRouter.get(this::serveMetrics))
                 .add("/openapi.yaml", MethodRouter.get(staticPages::serveContract))
                 .add("/", MethodRouter.get(staticPages::servePage));
-        pageRoutes.addTo(paths);
-        this.routes = new GracefulShutdownHandler(paths);
+        pageRoutes.addTo(routes);
     }
 
     /** Returns the JSON response body for a snapshot. */
@@ -144,7 +146,6 @@ public final class RegistryHandler implements HttpHandler {
     /** Starts rejecting new requests with status 503. */
     public void startShutdown() {
         stopping = true;
-        routes.shutdown();
         pageRoutes.closeStreams();
     }
 
@@ -155,7 +156,7 @@ public final class RegistryHandler implements HttpHandler {
      * @throws InterruptedException if the thread is interrupted while waiting
      */
     public void awaitResponses(Duration timeout) throws InterruptedException {
-        routes.awaitShutdown(timeout.toMillis());
+        permits.tryAcquire(Integer.MAX_VALUE, timeout.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     @Override
@@ -178,11 +179,15 @@ public final class RegistryHandler implements HttpHandler {
         }
         exchange.getResponseHeaders().put(EventRoutes.INCARNATION, incarnation);
         errors.run(exchange, () -> {
-            if (stopping) {
+            if (stopping || !permits.tryAcquire()) {
                 exchange.setPersistent(false);
                 throw new ProblemException(
                         Kind.STOPPING, "The registry is stopping.", "Use another registry, or try again later.");
             }
+            exchange.addExchangeCompleteListener((completedExchange, next) -> {
+                permits.release();
+                next.proceed();
+            });
             RequestFraming.check(exchange);
             hosts.check(exchange);
             CrossOriginCheck.check(exchange);
