@@ -14,10 +14,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -161,16 +159,11 @@ final class PageFeed implements EventCallback {
         thread.execute(() -> IoUtils.safeClose(connection));
     }
 
-    /**
-     * Returns the snapshots that the browser has not received yet. The result includes services whose last instance has
-     * left.
-     */
+    /** Returns the snapshots that the browser has not received yet. */
     private List<Snapshot> unsentSnapshots(List<String> names) {
-        Set<String> serviceNames = new LinkedHashSet<>(names);
-        serviceNames.addAll(sentRevisions.keySet());
         List<Snapshot> changedSnapshots = new ArrayList<>();
         long bytes = 0;
-        for (String name : serviceNames) {
+        for (String name : names) {
             Snapshot snapshot = store.snapshot(name);
             if (!Long.valueOf(snapshot.revision()).equals(sentRevisions.get(name))) {
                 bytes += snapshot.size();

@@ -158,7 +158,9 @@ final class PageRoutes {
                 leases.ttl().toMillis(),
                 leases.heartbeat().toMillis(),
                 controlsEnabled,
-                controlsEnabled ? store.drains().all() : Set.of(),
+                store.preservedServices(),
+                store.activity(),
+                store.drains().all(),
                 controlsEnabled ? activeFaults() : List.of(),
                 controlsEnabled
                         ? journal.newest(MAX_LISTED_REQUESTS).stream()

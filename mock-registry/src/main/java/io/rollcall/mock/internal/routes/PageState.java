@@ -1,6 +1,7 @@
 package io.rollcall.mock.internal.routes;
 
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import io.rollcall.mock.internal.store.ActivityLog;
 import io.rollcall.mock.internal.store.DrainedInstances;
 import io.rollcall.mock.internal.store.LeaseInfo;
 import io.rollcall.mock.request.RecordedRequest;
@@ -34,14 +35,15 @@ record PageState(
     /**
      * The state that all browser tabs share, regardless of their search string and page number.
      *
-     * @param controls whether the web UI may modify the registry; if false, the drained instances, faults and requests
-     *     are empty
+     * @param controls whether the web UI may modify the registry; if false, the faults and requests are empty
      */
     record Registry(
             String incarnation,
             long ttlMillis,
             long heartbeatMillis,
             boolean controls,
+            long preservedServices,
+            List<ActivityLog.Event> events,
             Set<DrainedInstances.Instance> drained,
             List<ListedFault> faults,
             List<Request> requests) {}

@@ -8,26 +8,29 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.StringJoiner;
 
 /**
- * Implements the web UI's search over service names and instance IDs, addresses, statuses and metadata. Results are
- * cached until a service changes. Not thread-safe.
+ * Implements the web UI's search over service names and instance IDs, addresses, statuses and metadata. An instance
+ * must match every word. Results are cached until a service changes. Not thread-safe.
  */
 final class ServiceSearch {
     private final InstanceQueries store;
-    private final String query;
+    private final List<String> words;
     private Map<String, Result> results = new HashMap<>();
 
     /** @param query the search string, or an empty string to match all services */
     ServiceSearch(InstanceQueries store, String query) {
         this.store = store;
-        this.query = query.strip().toLowerCase(Locale.ROOT);
+        this.words = query.isBlank()
+                ? List.of()
+                : List.of(query.strip().toLowerCase(Locale.ROOT).split("\\s+"));
     }
 
     private record Result(long revision, boolean found) {}
 
     List<RegisteredService> filter(List<RegisteredService> services) {
-        if (query.isEmpty()) {
+        if (words.isEmpty()) {
             return services;
         }
         Map<String, Result> previousResults = results;
@@ -37,8 +40,7 @@ final class ServiceSearch {
                     Result cachedResult = previousResults.get(service.name());
                     Result result = cachedResult != null && cachedResult.revision == service.revision()
                             ? cachedResult
-                            : new Result(
-                                    service.revision(), matches(service.name()) || matchesAnyInstance(service.name()));
+                            : new Result(service.revision(), matchesAnyInstance(service.name()));
                     results.put(service.name(), result);
                     return result.found;
                 })
@@ -47,25 +49,21 @@ final class ServiceSearch {
 
     private boolean matchesAnyInstance(String service) {
         Snapshot snapshot = store.snapshot(service);
-        return snapshot.instances().stream().anyMatch(this::matches)
-                || (!snapshot.suspects().isEmpty() && matches("suspect"));
+        return snapshot.instances().stream().anyMatch(instance -> matches(instance, snapshot.isSuspect(instance)));
     }
 
-    private boolean matches(RegisteredInstance instance) {
-        return matches(instance.id())
-                || matches(address(instance))
-                || matches(instance.status().name())
-                || instance.metadata().entrySet().stream()
-                        .anyMatch(entry -> matches(entry.getKey() + "=" + entry.getValue()));
+    private boolean matches(RegisteredInstance instance, boolean isSuspect) {
+        StringJoiner text = new StringJoiner(" ");
+        text.add(instance.serviceName()).add(instance.id()).add(address(instance));
+        text.add(instance.status().name()).add(isSuspect ? "suspect" : "");
+        text.add("weight=" + instance.metadata().getOrDefault("weight", "100"));
+        instance.metadata().forEach((key, value) -> text.add(key + "=" + value));
+        return words.stream().allMatch(text.toString().toLowerCase(Locale.ROOT)::contains);
     }
 
     /** Formats the address as the web UI displays it. */
     private static String address(RegisteredInstance instance) {
         String host = instance.ip().indexOf(':') < 0 ? instance.ip() : "[" + instance.ip() + "]";
         return (instance.secure() ? "https://" : "") + host + ":" + instance.port();
-    }
-
-    private boolean matches(String value) {
-        return value.toLowerCase(Locale.ROOT).contains(query);
     }
 }

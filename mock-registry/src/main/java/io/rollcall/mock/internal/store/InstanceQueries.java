@@ -121,6 +121,13 @@ public abstract sealed class InstanceQueries permits InstanceStore {
         return entries.values().stream().mapToInt(ServiceEntry::suspects).sum();
     }
 
+    /** Returns the number of services whose expiry self-preservation has suspended. */
+    public long preservedServices() {
+        return entries.values().stream()
+                .filter(entry -> !entry.isEmpty() && expiry.isSuspended(entry))
+                .count();
+    }
+
     /** Returns how often self-preservation has suspended expiry for the whole registry. */
     public long preservations() {
         return expiry.suspensions();

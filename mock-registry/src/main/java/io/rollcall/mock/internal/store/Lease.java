@@ -12,18 +12,18 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Concurrency.</b> Heartbeats and expiry update the volatile deadline with compare-and-set. Expiry sets the
  * deadline permanently to {@link #ENDED}. A concurrent heartbeat therefore either renews the lease first or sees that
- * the lease has expired.
+ * the lease has expired. The instance changes only under its service's lock.
  */
 final class Lease {
     private static final long ENDED = Long.MIN_VALUE;
     private static final AtomicLongFieldUpdater<Lease> DEADLINE =
             AtomicLongFieldUpdater.newUpdater(Lease.class, "deadline");
 
-    private final RegisteredInstance instance;
     private final InstanceSize size;
     private final LeaseTerms terms;
     private final long registeredNanos;
     private final boolean isHeld;
+    private volatile RegisteredInstance instance;
     private volatile long deadline;
     /** The time when the instance last contacted this registry directly, or {@link #ENDED} if it never has. */
     private volatile long lastContactNanos;
@@ -72,6 +72,10 @@ final class Lease {
 
     RegisteredInstance instance() {
         return instance;
+    }
+
+    void setInstance(RegisteredInstance instance) {
+        this.instance = instance;
     }
 
     InstanceSize size() {

@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -39,6 +40,7 @@ final class ServiceEntry {
      */
     private volatile long nextExpiry = Long.MAX_VALUE;
 
+    private final ActivityLog activity;
     private final Departures departures;
     /** The times at which leases expired during the last TTL. Guarded by the lock. */
     private final Deque<Long> expiries = new ArrayDeque<>(0);
@@ -60,8 +62,9 @@ final class ServiceEntry {
     private volatile @Nullable ServiceChanges changes;
 
     /** @param revision the revision to report until the first change is published */
-    ServiceEntry(String name, Departures departures, RecentChanges recentChanges, long revision) {
+    ServiceEntry(String name, ActivityLog activity, Departures departures, RecentChanges recentChanges, long revision) {
         this.name = name;
+        this.activity = activity;
         this.departures = departures;
         this.revision = revision;
         this.recentChanges = recentChanges;
@@ -131,7 +134,7 @@ final class ServiceEntry {
             hasGrace = true;
         }
         leases.put(instance.id(), lease);
-        recentChanges.add(instance.id());
+        recordChange(instance.id(), previousLease == null ? "joined" : describe(previousLease.instance(), instance));
         jsonBytes += size.json();
         departures.removeIf(departure -> departure.id().equals(instance.id()));
         if (previousLease != null) {
@@ -141,16 +144,32 @@ final class ServiceEntry {
         nextExpiry = Math.min(nextExpiry, lease.removalTime(time));
     }
 
+    /** Replaces the instance of a lease without renewing the lease. The caller must hold the lock. */
+    void replaceInstance(Lease lease, RegisteredInstance instance) {
+        recordChange(instance.id(), describe(lease.instance(), instance));
+        lease.setInstance(instance);
+    }
+
+    private void recordChange(String id, String description) {
+        recentChanges.add(id);
+        activity.add(name, id, description);
+    }
+
+    private static String describe(RegisteredInstance previous, RegisteredInstance current) {
+        if (previous.generation() != current.generation()) {
+            return "registered again";
+        } else if (previous.status() != current.status()) {
+            return previous.status() + " → " + current.status();
+        } else if (!previous.ip().equals(current.ip()) || previous.port() != current.port()) {
+            return "changed its address";
+        }
+        return previous.metadata().equals(current.metadata()) ? "updated its registration" : "changed its metadata";
+    }
+
     /** Ends a lease and removes its instance. The caller must hold the lock. */
     void remove(Lease lease, Departure.Reason reason, long now) {
         lease.end();
-        removeLease(lease);
-        recordDeparture(lease, reason, now);
-    }
-
-    private void recordDeparture(Lease lease, Departure.Reason reason, long now) {
-        RegisteredInstance instance = lease.instance();
-        departures.add(new Departure(instance.id(), instance.generation(), reason, now));
+        removeLease(lease, reason, reason == Departure.Reason.ENDED ? "expired on request" : "left", now);
     }
 
     /** Discards the departure records and the change log when the service is evicted. */
@@ -159,9 +178,11 @@ final class ServiceEntry {
         recentChanges.clear();
     }
 
-    private void removeLease(Lease lease) {
-        leases.remove(lease.instance().id(), lease);
-        recentChanges.add(lease.instance().id());
+    private void removeLease(Lease lease, Departure.Reason reason, String description, long now) {
+        RegisteredInstance instance = lease.instance();
+        leases.remove(instance.id(), lease);
+        recordChange(instance.id(), description);
+        departures.add(new Departure(instance.id(), instance.generation(), reason, now));
         jsonBytes -= lease.size().json();
     }
 
@@ -185,9 +206,10 @@ final class ServiceEntry {
         List<Lease> expiredLeases = new ArrayList<>();
         for (Lease lease : leases.values()) {
             if (lease.endIfExpired(time, now)) {
-                removeLease(lease);
+                LeaseTerms terms = time.terms(lease.instance());
+                long seconds = TimeUnit.NANOSECONDS.toSeconds(terms.ttl() + terms.grace());
+                removeLease(lease, time.expiryReason(), "expired: no heartbeat for " + seconds + " s", now);
                 expiredLeases.add(lease);
-                recordDeparture(lease, time.expiryReason(), now);
                 expiries.addLast(now);
             } else {
                 earliestExpiry = Math.min(earliestExpiry, lease.removalTime(time));
@@ -242,8 +264,12 @@ final class ServiceEntry {
         }
         boolean changed = !overdueIds.equals(suspects);
         if (changed) {
-            suspects.stream().filter(id -> !overdueIds.contains(id)).forEach(recentChanges::add);
-            overdueIds.stream().filter(id -> !isSuspect(id)).forEach(recentChanges::add);
+            suspects.stream()
+                    .filter(id -> !overdueIds.contains(id) && leases.containsKey(id))
+                    .forEach(id -> recordChange(id, "is no longer suspect"));
+            overdueIds.stream()
+                    .filter(id -> !isSuspect(id))
+                    .forEach(id -> recordChange(id, "became suspect: heartbeats are missing"));
         }
         suspects = changed ? Set.copyOf(overdueIds) : suspects;
         return changed;

@@ -6,7 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.rollcall.mock.instance.RegisteredStatus;
+import io.rollcall.mock.instance.RegistrationRequest;
 import io.rollcall.mock.instance.RejectedRequestException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Random;
 import java.util.function.Consumer;
@@ -34,6 +36,37 @@ class DrainedInstancesTest {
             RegisteredStatus ownStatus = statusOf("control");
             assertThat(statusOf("drained")).as("round %d", round).isEqualTo(ownStatus == DRAINING ? UP : ownStatus);
         }
+    }
+
+    @Test
+    void doesNotRenewLease() {
+        StoreFixture fixture = new StoreFixture().withSweeper();
+        fixture.register("orders", "dead");
+
+        fixture.advance(Duration.ofSeconds(10));
+        fixture.store.drains().drain("orders", "dead");
+        fixture.advance(Duration.ofSeconds(10));
+        fixture.store.drains().resume("orders", "dead");
+
+        assertThat(fixture.store.leases("orders")).containsExactly(new LeaseInfo("dead", 20_000, 10_000));
+        fixture.advance(Duration.ofSeconds(10));
+        assertThat(fixture.ids("orders")).isEmpty();
+    }
+
+    @Test
+    void keepsOverdueInstanceSuspectUntilItsNextHeartbeat() {
+        StoreFixture fixture = new StoreFixture().withSweeper();
+        RegistrationRequest.Builder registration = StoreFixture.instance("orders", "late");
+        LeaseTerms.entries(Duration.ofSeconds(15), Duration.ofSeconds(15)).forEach(registration::metadata);
+        fixture.store.register(registration.build());
+        fixture.advance(Duration.ofSeconds(20));
+
+        fixture.store.drains().drain("orders", "late");
+        fixture.advance(Duration.ofSeconds(1));
+        assertThat(fixture.store.snapshot("orders").suspects()).containsExactly("late");
+
+        fixture.heartbeat("orders", "late");
+        assertThat(fixture.store.snapshot("orders").suspects()).isEmpty();
     }
 
     private Consumer<String> randomRequest() {

@@ -6,31 +6,44 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.logging.Level;
 import org.openqa.selenium.By;
 import org.openqa.selenium.Dimension;
+import org.openqa.selenium.Point;
+import org.openqa.selenium.Rectangle;
 import org.openqa.selenium.WebElement;
+import org.openqa.selenium.WindowType;
 import org.openqa.selenium.chrome.ChromeDriverService;
 import org.openqa.selenium.chrome.ChromeOptions;
 import org.openqa.selenium.logging.LogEntry;
 import org.openqa.selenium.logging.LogType;
 import org.openqa.selenium.logging.LoggingPreferences;
+import org.openqa.selenium.remote.CommandInfo;
+import org.openqa.selenium.remote.HttpCommandExecutor;
+import org.openqa.selenium.remote.RemoteExecuteMethod;
 import org.openqa.selenium.remote.RemoteWebDriver;
+import org.openqa.selenium.remote.http.HttpMethod;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /** Runs the Chromium from {@code .ci/install-chromium} in headless mode, with a temporary profile. */
 final class Browser implements AutoCloseable {
     private static final JsonMapper JSON = new JsonMapper();
+    private static final String DEVTOOLS_COMMAND = "executeCdpCommand";
 
     private final ChromeDriverService service;
     private final RemoteWebDriver driver;
+    private final String firstTab;
 
     private Browser(ChromeDriverService service, RemoteWebDriver driver) {
         this.service = service;
         this.driver = driver;
+        this.firstTab = driver.getWindowHandle();
     }
 
     static Browser start() throws IOException {
@@ -41,7 +54,10 @@ final class Browser implements AutoCloseable {
                 .build();
         service.start();
         try {
-            return new Browser(service, new RemoteWebDriver(service.getUrl(), options(chromium), false));
+            CommandInfo devTools = new CommandInfo("/session/:sessionId/goog/cdp/execute", HttpMethod.POST);
+            HttpCommandExecutor executor =
+                    new HttpCommandExecutor(Map.of(DEVTOOLS_COMMAND, devTools), service.getUrl());
+            return new Browser(service, new RemoteWebDriver(executor, options(chromium)));
         } catch (RuntimeException failure) {
             service.stop();
             throw failure;
@@ -59,6 +75,7 @@ final class Browser implements AutoCloseable {
         ChromeOptions options = new ChromeOptions();
         options.setBinary(chromium.toFile());
         options.setCapability(ChromeOptions.LOGGING_PREFS, logs);
+        options.setPageLoadTimeout(Duration.ofMinutes(1));
         options.addArguments(
                 "--headless",
                 "--no-sandbox",
@@ -99,6 +116,52 @@ final class Browser implements AutoCloseable {
 
     Object run(String script) {
         return Objects.requireNonNullElse(driver.executeScript(script), "nothing");
+    }
+
+    Point centerOf(String selector) {
+        Rectangle box = find(selector).getRect();
+        return new Point(box.x + box.width / 2, box.y + box.height / 2);
+    }
+
+    /**
+     * Clicks whatever is at a position. The page sees {@code time} as the time of the click, however slow the machine
+     * is.
+     *
+     * @param clickCount 2 for the second click of a double click
+     */
+    void click(Point position, Instant time, int clickCount) {
+        for (String type : List.of("mousePressed", "mouseReleased")) {
+            Map<String, Object> event = Map.of(
+                    "type",
+                    type,
+                    "button",
+                    "left",
+                    "x",
+                    position.x,
+                    "y",
+                    position.y,
+                    "clickCount",
+                    clickCount,
+                    "timestamp",
+                    time.toEpochMilli() / 1e3);
+            new RemoteExecuteMethod(driver)
+                    .execute(DEVTOOLS_COMMAND, Map.of("cmd", "Input.dispatchMouseEvent", "params", event));
+        }
+    }
+
+    /** Opens an empty tab, which hides the current tab. */
+    void openTab() {
+        driver.switchTo().newWindow(WindowType.TAB);
+    }
+
+    /** Closes all other tabs. */
+    void returnToFirstTab() {
+        for (String tab : driver.getWindowHandles()) {
+            if (!tab.equals(firstTab)) {
+                driver.switchTo().window(tab).close();
+            }
+        }
+        driver.switchTo().window(firstTab);
     }
 
     /** Resizes the browser window. */

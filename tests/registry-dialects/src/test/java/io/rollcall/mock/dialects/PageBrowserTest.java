@@ -1,69 +1,22 @@
 package io.rollcall.mock.dialects;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.rollcall.mock.MockRegistry;
 import io.rollcall.mock.instance.RegisteredInstance;
 import io.rollcall.mock.instance.RegisteredStatus;
-import io.rollcall.mock.instance.RegistrationRequest;
 import java.io.IOException;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.time.Duration;
-import org.awaitility.core.ThrowingRunnable;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.openqa.selenium.Keys;
 
 /** Tests the web UI in a real browser against a real registry. Each test opens the page once and never reloads. */
-class PageBrowserTest {
+class PageBrowserTest extends AbstractPageTest {
     private static final Duration SHORT_TTL = Duration.ofSeconds(3);
-
-    /** The instances send no heartbeats, and a slow browser can outlast the default lease. */
-    private static final Duration LONG_TTL = Duration.ofMinutes(10);
 
     private static final String ORDERS =
             "{\"serviceName\":\"orders\",\"instanceId\":\"o-1\",\"ip\":\"10.0.0.1\",\"port\":8080}";
-    private static final HttpClient HTTP = HttpClient.newHttpClient();
-
-    private static Browser browser;
-
-    @AutoClose
-    private final MockRegistry registry = MockRegistry.builder().ttl(LONG_TTL).start();
-
-    @BeforeAll
-    static void startBrowser() throws IOException {
-        browser = Browser.start();
-    }
-
-    @AfterAll
-    static void closeBrowser() {
-        if (browser != null) {
-            browser.close();
-        }
-    }
-
-    @BeforeEach
-    void resetBrowser() {
-        browser.open("about:blank");
-        browser.console();
-        browser.requests();
-    }
-
-    /** Sends a request to the registry directly, bypassing the browser, and returns the status. */
-    private int send(String method, String path, String json) throws IOException, InterruptedException {
-        HttpRequest request = HttpRequest.newBuilder(registry.uri().resolve(path))
-                .header("Content-Type", "application/json")
-                .method(method, HttpRequest.BodyPublishers.ofString(json))
-                .build();
-        return HTTP.send(request, HttpResponse.BodyHandlers.discarding()).statusCode();
-    }
 
     private void heartbeat(String service, String id, String json) throws IOException, InterruptedException {
         send("PUT", "/services/" + service + "/instances/" + id + "/heartbeat", json);
@@ -191,7 +144,7 @@ class PageBrowserTest {
 
             shortTtlRegistry.register(instance("orders", "o-1").build());
             eventually(() -> assertThat(browser.texts("#log li"))
-                    .anyMatch(line -> line.endsWith("orders: o-1 resumed its heartbeats")));
+                    .anyMatch(line -> line.endsWith("orders: o-1 is no longer suspect")));
             assertThat(browser.accessibilityFaults()).isEmpty();
         }
     }
@@ -301,7 +254,7 @@ class PageBrowserTest {
         assertThat(effects()).contains("return an empty list").doesNotContain("lose the lease");
     }
 
-    private static String effects() {
+    private String effects() {
         return browser.run("return [...document.querySelector('#effect').options].map(one => one.text).join()")
                 .toString();
     }
@@ -313,7 +266,7 @@ class PageBrowserTest {
         eventually(() -> assertThat(browser.texts(".act button")).containsExactly("Drain", "Expire"));
 
         browser.find(".act button").sendKeys(Keys.ENTER);
-        eventually(() -> assertThat(browser.texts("td.status")).containsExactly("DRAINING"));
+        eventually(() -> assertThat(browser.texts("td.status .badge")).containsExactly("DRAINING"));
         assertThat(browser.texts("#said")).containsExactly("o-1 is draining");
         heartbeat("orders", "o-1", "{\"status\":\"UP\"}");
         send("POST", "/services/register", ORDERS);
@@ -478,26 +431,5 @@ class PageBrowserTest {
         } finally {
             browser.resize(1280, 900);
         }
-    }
-
-    private static void open(MockRegistry target) {
-        browser.open(target.uri() + "/");
-        eventually(() -> assertThat(browser.texts("#state")).containsExactly("live"));
-    }
-
-    private void register(String service, String id, String... metadata) {
-        RegistrationRequest.Builder registration = instance(service, id);
-        for (int i = 0; i < metadata.length; i += 2) {
-            registration.metadata(metadata[i], metadata[i + 1]);
-        }
-        registry.register(registration.build());
-    }
-
-    private static RegistrationRequest.Builder instance(String service, String id) {
-        return RegistrationRequest.of(service, "10.0.0.1", 8080).id(id);
-    }
-
-    private static void eventually(ThrowingRunnable assertion) {
-        await().pollInterval(Duration.ofMillis(100)).untilAsserted(assertion);
     }
 }
