@@ -7,6 +7,7 @@ import io.rollcall.Rollcall;
 import io.rollcall.loadbalancer.policy.ServicePolicy;
 import io.rollcall.spring.autoconfigure.RollcallAutoConfiguration;
 import io.rollcall.spring.internal.config.PolicyManager;
+import io.rollcall.testing.process.FileForm;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,6 +16,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
@@ -48,6 +51,15 @@ class RulesFileTest {
             assertThat(policy(context, "users").retry().attempts()).isEqualTo(5);
             assertThat(policy(context, "orders").strategy().name()).isEqualTo("random");
         });
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void readsEveryFormOfTheFile(FileForm form) throws IOException {
+        form.write(file, "# REMARK\nservices: {users: {strategy: round-robin}}\n");
+
+        appWithRules.run(context ->
+                assertThat(policy(context, "users").strategy().name()).isEqualTo("round-robin"));
     }
 
     @Test

@@ -138,6 +138,8 @@ public final class RuleWatcher implements AutoCloseable {
             publishDocument(RuleDocument.parse(content, file.toString(), caller, base));
         } catch (RuleException e) {
             notifyConsumer(onInvalidRules, e);
+        } catch (RuntimeException | LinkageError | StackOverflowError e) {
+            notifyConsumer(onInvalidRules, RuleDocument.invalidRules(file.toString(), "cannot be loaded: " + e, e));
         } catch (OutOfMemoryError e) {
             processedContent = UNREADABLE; // The next poll parses the file again.
             throw e;
@@ -146,7 +148,11 @@ public final class RuleWatcher implements AutoCloseable {
 
     /** Returns whether the content ends with a newline or a closing JSON bracket, and therefore looks complete. */
     private static boolean looksComplete(byte[] content) {
-        return content == UNREADABLE || content.length > 0 && "\n}]".indexOf(content[content.length - 1]) >= 0;
+        int last = content.length - 1;
+        if (last > 0 && content[last] == 0) { // the high byte of UTF-16
+            last--;
+        }
+        return content == UNREADABLE || (last >= 0 && "\n}]".indexOf(content[last]) >= 0);
     }
 
     private void publishDocument(RuleDocument document) {

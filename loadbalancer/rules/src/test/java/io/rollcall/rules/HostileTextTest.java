@@ -84,7 +84,9 @@ class HostileTextTest {
         Path file = Files.write(folder.resolve("rules.yaml"), new byte[] {'a', (byte) 0xff});
         RuleException exception = catchThrowableOfType(RuleException.class, () -> RuleDocument.load(file));
 
-        assertThat(exception).hasMessageEndingWith("rules.yaml: not UTF-8 (expected: YAML or JSON in UTF-8)");
+        assertThat(exception)
+                .hasMessageEndingWith(
+                        "rules.yaml: not UTF-8 (expected: YAML or JSON in UTF-8, or in UTF-16 with a byte order mark)");
     }
 
     private static String parseErrorMessage(String text) {

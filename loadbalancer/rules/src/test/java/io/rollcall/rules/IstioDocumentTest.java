@@ -1,6 +1,7 @@
 package io.rollcall.rules;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.rollcall.loadbalancer.policy.Locality;
 import io.rollcall.loadbalancer.policy.OutlierDetection;
@@ -167,6 +168,42 @@ class IstioDocumentTest {
                 .last()
                 .satisfies(route -> assertThat(route.condition()).isNull())
                 .satisfies(route -> assertThat(route.isStrict()).isTrue());
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "prod, reviews, reviews.canary.svc.cluster.local",
+        "prod, reviews, reviews.canary",
+        "prod, reviews.canary.svc.cluster.local, reviews",
+        "prod, reviews.canary.svc, reviews"
+    })
+    void rejectsRouteToAnotherNamespace(String namespace, String host, String destination) {
+        assertThatThrownBy(() -> parseRoute(namespace, host, destination))
+                .isInstanceOf(RuleException.class)
+                .hasMessageContaining("a route to another namespace is not supported");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "prod, reviews, reviews.prod.svc.corp.example",
+        "prod, reviews, reviews.prod",
+        "'', reviews, reviews.prod.svc.cluster.local",
+        "mesh, reviews.prod.svc.cluster.local, reviews.prod.svc.cluster.local",
+        "prod, reviews.example.com, reviews",
+        "prod, reviews.com, reviews",
+        "prod, reviews.com, reviews.com"
+    })
+    void acceptsRouteWithinOneNamespace(String namespace, String host, String destination) {
+        assertThat(parseRoute(namespace, host, destination).policies()).containsOnlyKeys("reviews");
+    }
+
+    private static RuleDocument parseRoute(String namespace, String host, String destination) {
+        return RuleDocument.parse("""
+                apiVersion: networking.istio.io/v1
+                kind: VirtualService
+                metadata: {name: reviews, namespace: "%s"}
+                spec: {hosts: [%s], http: [{route: [{destination: {host: %s}}]}]}
+                """.formatted(namespace, host, destination), "reviews.yaml");
     }
 
     private static ServicePolicy userServicePolicy() {

@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.rollcall.loadbalancer.policy.ServicePolicy;
+import io.rollcall.testing.process.FileForm;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -17,6 +19,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Rules that change while an application runs. */
 class RuleWatcherTest {
@@ -80,6 +84,34 @@ class RuleWatcherTest {
         assertThat(errors).singleElement().asString().contains(":1:26: services.a.strategy: \"best\"");
         assertThat(appliedStrategies).containsExactly("random");
         assertThat(watcher.current()).isNotNull().hasToString(file + " [a]");
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"BYTE_ORDER_MARK", "UTF_16_LITTLE_ENDIAN", "UTF_16_BIG_ENDIAN", "EMOJI"})
+    void appliesEveryEncodingAfterTwoReads(FileForm form) throws IOException {
+        startWatcher();
+
+        form.write(file, "# REMARK\n" + ROUND_ROBIN + "\n");
+        poll(2);
+
+        assertThat(appliedStrategies).containsExactly("random", "round-robin");
+    }
+
+    @Test
+    void reportsUnexpectedExceptionAsRejection() throws IOException {
+        RuleWatcher.builder(file)
+                .scheduler(scheduler)
+                .base(service -> Optional.of(ServicePolicy.defaults())
+                        .filter(policy -> service.equals("a"))
+                        .orElseThrow())
+                .onInvalidRules(e -> errors.add(e.getMessage()))
+                .build()
+                .start();
+
+        Files.writeString(file, "services: {b: {strategy: random}}");
+        poll(4);
+
+        assertThat(errors).singleElement().asString().contains("rules.yaml", "NoSuchElementException");
     }
 
     @Test

@@ -58,4 +58,18 @@ class SubsetTest {
                 .hasToString(metadata("version").is("2").toString())
                 .isNotEqualTo(metadata("version").is("2"));
     }
+
+    @Test
+    void rangeIgnoresSurroundingSpaceAndOtherConditionsShowIt() {
+        ServiceInstance padded = ServiceInstance.named("users")
+                .host("10.0.0.1")
+                .port(80)
+                .version("1.4.0 ")
+                .env("prod ")
+                .build();
+
+        assertThat(version("1.x").contains(padded)).isTrue();
+        assertThat(Subset.metadata("env").is("prod").mismatch(padded)).isEqualTo("env \"prod \"");
+        assertThat(Subset.metadata("env").is("prod ")).hasToString("env \"prod \"");
+    }
 }

@@ -19,6 +19,7 @@ class CatalogEntryTest {
         CatalogEntry entry = CatalogEntry.read("web", new JsonMapper().readTree(json.formatted(port)));
 
         assertThat(entry.instance().port()).isEqualTo(expected);
+        assertThat(entry.instance().port("metrics")).isEqualTo(9090);
     }
 
     /** A relay lists another site's instance under the requested name, but with its original id. */

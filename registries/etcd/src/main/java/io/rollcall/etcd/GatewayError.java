@@ -81,7 +81,8 @@ record GatewayError(Kind kind, String reason) {
             case 5 -> Kind.NOT_FOUND;
             case 7, 16 -> Kind.UNAUTHORIZED;
             case 3 -> needsLogin(message) ? Kind.UNAUTHORIZED : Kind.INVALID;
-            case 9, 11, 12 -> Kind.INVALID;
+            case 9 -> isUnfitMember(message) ? Kind.UNAVAILABLE : Kind.INVALID;
+            case 11, 12 -> Kind.INVALID;
             default -> Kind.UNAVAILABLE;
         };
     }
@@ -92,5 +93,10 @@ record GatewayError(Kind kind, String reason) {
      */
     private static boolean needsLogin(String message) {
         return message.contains("user name is empty") || message.contains("revision of auth store is old");
+    }
+
+    /** Returns whether only this member rejects the request. Before 3.6, etcd sent these errors as "unavailable". */
+    private static boolean isUnfitMember(String message) {
+        return message.endsWith("not supported for learner") || message.endsWith("not capable");
     }
 }

@@ -1,5 +1,6 @@
 package io.rollcall.gossip;
 
+import io.rollcall.registry.internal.text.TextFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,25 +26,15 @@ record KeyFile(Path path, Keyring keys) {
      * @throws IllegalArgumentException if the file is unreadable or contains no keys
      */
     static KeyFile read(Path path) {
-        try {
-            if (Files.size(path) > MAX_BYTES) {
-                throw new IllegalArgumentException("keyFile: " + path + " is too large (expected: at most 16 KiB)");
-            }
-            List<String> keys = KEY.matcher(Files.readString(path))
-                    .results()
-                    .map(MatchResult::group)
-                    .toList();
-            if (keys.isEmpty()) {
-                throw new IllegalArgumentException(
-                        "keyFile: " + path + " is empty (expected: 16, 24 or 32 bytes in Base64)");
-            }
-            return new KeyFile(path, new Keyring(keys));
-        } catch (IOException e) {
+        List<String> keys = KEY.matcher(TextFile.read("keyFile", path, MAX_BYTES))
+                .results()
+                .map(MatchResult::group)
+                .toList();
+        if (keys.isEmpty()) {
             throw new IllegalArgumentException(
-                    "keyFile: " + path
-                            + " cannot be read. Next: check that it exists and that this process may read it.",
-                    e);
+                    "keyFile: " + path + " is empty (expected: 16, 24 or 32 bytes in Base64)");
         }
+        return new KeyFile(path, new Keyring(keys));
     }
 
     /** Saves the current keys for the next startup, as Serf agents do. */

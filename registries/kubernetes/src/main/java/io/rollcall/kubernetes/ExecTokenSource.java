@@ -7,15 +7,19 @@ import io.rollcall.registry.security.CredentialsException;
 import io.rollcall.time.TimeSource;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Obtains a token by running a kubeconfig {@code exec} command, as {@code kubectl} does for cloud clusters. See
@@ -30,12 +34,14 @@ final class ExecTokenSource implements Supplier<String> {
     private static final int MAX_BYTES = 64 << 10;
 
     private final Entry user;
+    private final Entry cluster;
     private final TimeSource time;
     private String token = "";
     private long renewalTimeMillis;
 
-    ExecTokenSource(Entry user, TimeSource time) {
+    ExecTokenSource(Entry user, Entry cluster, TimeSource time) {
         this.user = user;
+        this.cluster = cluster;
         this.time = time;
     }
 
@@ -44,6 +50,12 @@ final class ExecTokenSource implements Supplier<String> {
         if (token.isEmpty() || time.currentTimeMillis() >= renewalTimeMillis) {
             JsonNode status = runCommand().path("status");
             token = status.path("token").asString("");
+            if (token.isEmpty() && status.has("clientCertificateData")) {
+                throw new CredentialsException(
+                        "kubeconfig: the exec command returned a client certificate (expected: a token). Next: "
+                                + Kubeconfig.PROXY_ADVICE + ".",
+                        null);
+            }
             renewalTimeMillis =
                     parseExpiry(status.path("expirationTimestamp").asString("")) - RENEWAL_MARGIN.toMillis();
         }
@@ -79,9 +91,8 @@ final class ExecTokenSource implements Supplier<String> {
                         .put(
                                 variable.path("name").asString(""),
                                 variable.path("value").asString("")));
-        builder.environment()
-                .put("KUBERNETES_EXEC_INFO", execInfo(exec.path("apiVersion").asString("")));
         try {
+            builder.environment().put("KUBERNETES_EXEC_INFO", execInfo(exec));
             return Json.object(readOutput(builder.start()));
         } catch (IOException e) {
             throw new CredentialsException(
@@ -92,8 +103,29 @@ final class ExecTokenSource implements Supplier<String> {
         }
     }
 
-    private static String execInfo(String version) {
-        return "{\"apiVersion\":\"" + version + "\",\"kind\":\"ExecCredential\",\"spec\":{\"interactive\":false}}";
+    private String execInfo(JsonNode exec) throws IOException {
+        ObjectNode info = Json.newObject()
+                .put("apiVersion", exec.path("apiVersion").asString(""))
+                .put("kind", "ExecCredential");
+        ObjectNode spec = info.putObject("spec").put("interactive", false);
+        if (Boolean.parseBoolean(exec.path("provideClusterInfo").asString(""))) {
+            describeCluster(spec.putObject("cluster"));
+        }
+        return new String(Json.write(info), StandardCharsets.UTF_8);
+    }
+
+    private void describeCluster(ObjectNode json) throws IOException {
+        String authorityData = cluster.text("certificate-authority-data");
+        Path authority = cluster.file("certificate-authority");
+        if (authorityData == null && authority != null) {
+            authorityData = Base64.getEncoder().encodeToString(Files.readAllBytes(authority));
+        }
+        json.put("server", cluster.text("server")).put("certificate-authority-data", authorityData);
+        for (JsonNode extension : cluster.content().path("extensions")) {
+            if (extension.path("name").asString("").equals("client.authentication.k8s.io/exec")) {
+                json.set("config", extension.get("extension"));
+            }
+        }
     }
 
     private static byte[] readOutput(Process process) throws IOException {

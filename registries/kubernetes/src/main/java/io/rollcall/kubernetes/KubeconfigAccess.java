@@ -81,7 +81,7 @@ record KubeconfigAccess(Entry cluster, Entry user, @Nullable String namespace) {
         if (!user.content().path("exec").isObject()) {
             return Credentials.none();
         }
-        ExecTokenSource tokenSource = new ExecTokenSource(user, context.clock());
+        ExecTokenSource tokenSource = new ExecTokenSource(user, cluster, context.clock());
         return Credentials.token(tokenSource, tokenSource::discardToken);
     }
 

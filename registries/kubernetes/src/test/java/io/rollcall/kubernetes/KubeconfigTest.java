@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.rollcall.registry.BackendContext;
+import io.rollcall.registry.internal.json.Json;
+import io.rollcall.testing.process.FileForm;
 import io.rollcall.time.TimeSource;
 import java.io.IOException;
 import java.net.URI;
@@ -26,7 +28,9 @@ import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
 
 /** Tests connecting to a cluster through a kubeconfig, as kubectl does. */
 class KubeconfigTest {
@@ -211,6 +215,64 @@ class KubeconfigTest {
         assertThatThrownBy(() -> connect("kubernetes:///"))
                 .hasMessageContaining(field.substring(0, field.indexOf(':')))
                 .hasMessageContaining("kubectl proxy");
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void readsEveryFormOfTheFile(FileForm form) throws IOException {
+        serve(false);
+        server.authenticate("secret");
+        configure("certificate-authority: ca.crt, proxy-url: null", "token: secret");
+        Path file = home.resolve(".kube/config");
+        form.write(file, "# REMARK\n" + Files.readString(file) + "---\n");
+
+        assertFindsOrders();
+    }
+
+    @Test
+    void refusesOversizedAndDeeplyNestedFile() throws IOException {
+        Files.writeString(home.resolve(".kube/config"), "users: " + "[".repeat(50_000));
+        assertThatThrownBy(() -> connect("kubernetes:///")).hasMessageContaining("nested");
+
+        Files.writeString(home.resolve(".kube/config"), "#".repeat((3 << 20) + 1));
+        assertThatThrownBy(() -> connect("kubernetes:///")).hasMessageContaining("at most 3072 KiB");
+    }
+
+    @Test
+    @Tag("process")
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "The command is a shell script.")
+    void givesClusterToExecCommandThatAsksForIt() throws IOException {
+        serve(false);
+        Path info = home.resolve("info");
+        Path command = Files.writeString(home.resolve(".kube/login"), """
+                printf %s "$KUBERNETES_EXEC_INFO" > "$1"
+                echo '{"status": {"token": "issued"}}'
+                """);
+        configure(
+                "certificate-authority: ca.crt,"
+                        + " extensions: [{name: client.authentication.k8s.io/exec, extension: {audience: shop}}]",
+                "exec: {command: sh, args: [\"" + command + "\", \"" + info + "\"], provideClusterInfo: true}");
+
+        assertFindsOrders();
+
+        JsonNode cluster = Json.object(Files.readAllBytes(info)).at("/spec/cluster");
+        assertThat(cluster.path("server").asString("")).isEqualTo("https://127.0.0.1:" + server.port());
+        assertThat(cluster.path("certificate-authority-data").asString(""))
+                .isEqualTo(base64(AUTHORITY.certificatePem()));
+        assertThat(cluster.at("/config/audience").asString("")).isEqualTo("shop");
+    }
+
+    @Test
+    @Tag("process")
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "The command is a shell script.")
+    void namesClientCertificateFromExecCommand() throws IOException {
+        serve(false);
+        Path output = Files.writeString(home.resolve("output"), "{\"status\": {\"clientCertificateData\": \"x\"}}");
+        configure("certificate-authority: ca.crt", "exec: {command: cat, args: [\"" + output + "\"]}");
+
+        try (KubernetesRegistry backend = connect("kubernetes:///")) {
+            assertThatThrownBy(backend::services).hasMessageContainingAll("client certificate", "kubectl proxy");
+        }
     }
 
     @Test

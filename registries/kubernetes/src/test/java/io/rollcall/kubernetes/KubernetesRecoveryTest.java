@@ -11,6 +11,7 @@ import io.rollcall.registry.BackendContext;
 import io.rollcall.registry.RegistryException;
 import io.rollcall.registry.RegistryScope;
 import io.rollcall.registry.ServiceView;
+import io.rollcall.registry.internal.http.ThrottledException;
 import io.rollcall.registry.test.RecordingListener;
 import io.rollcall.time.TimeSource;
 import java.nio.file.Path;
@@ -182,7 +183,7 @@ class KubernetesRecoveryTest {
     @ParameterizedTest
     @CsvSource({"3, 3", "3600, 8", "0, 1", "-1, 1", "'', 1", "tomorrow, 1"})
     void limitsRetryAfter(String header, int seconds) {
-        assertThat(new ThrottledException(header).retryDelay()).hasSeconds(seconds);
+        assertThat(new ThrottledException(429, header).retryDelay()).hasSeconds(seconds);
     }
 
     @Test

@@ -47,9 +47,10 @@ enum Api {
             return new Request.Builder().url(url).post(EMPTY_BODY);
         }
 
+        /** Nacos reads {@code groupName} only for the permission, and matches {@code groupNameParam} as a substring. */
         @Override
         HttpUrl.Builder services(NacosUrl url) {
-            return url.group("v3/admin/ns/service/list");
+            return url.group("v3/admin/ns/service/list").addQueryParameter("groupNameParam", url.group());
         }
 
         @Override

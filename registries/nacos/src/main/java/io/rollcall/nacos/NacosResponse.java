@@ -8,16 +8,20 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.regex.Pattern;
 import okhttp3.Response;
+import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
 /** A fully read response from a Nacos server. */
-record NacosResponse(Api api, int status, byte[] body) {
+record NacosResponse(Api api, int status, @Nullable String retryAfter, byte[] body) {
     /** An error message can quote the request's query, whose metadata may hold secrets. */
     private static final Pattern QUOTED_QUERY = Pattern.compile("(\\?\\w+|metadata)=.*", Pattern.DOTALL);
 
     static NacosResponse of(Api api, Response response) throws IOException {
         return new NacosResponse(
-                api, response.code(), Untrusted.bytes(response.body().byteStream(), Untrusted.MAX_BODY));
+                api,
+                response.code(),
+                response.header("Retry-After"),
+                Untrusted.bytes(response.body().byteStream(), Untrusted.MAX_BODY));
     }
 
     boolean isSuccessful() {

@@ -55,6 +55,7 @@ class ArchitectureTest {
             .should()
             .dependOnClassesThat(resideInAnyPackage("..internal..")
                     .and(not(resideInAnyPackage("io.rollcall.mock.internal.relay")))
+                    .and(not(resideInAnyPackage("io.rollcall.registry.internal.text"))) // token files
                     .and(not(resideInAnyPackage("io.rollcall.loadbalancer.internal.concurrent"))) // threads and tasks
                     .and(not(simpleName("ManagedRegistration")))); // The relay also abandons registrations.
 }

@@ -1,11 +1,8 @@
 package io.rollcall.registry.security;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.rollcall.registry.internal.text.TextFile;
 import io.rollcall.time.TimeSource;
-import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.function.Supplier;
@@ -68,19 +65,10 @@ final class TokenFile implements Supplier<String> {
     }
 
     private String read() {
-        try (InputStream in = Files.newInputStream(file)) {
-            byte[] bytes = in.readNBytes(MAX_BYTES + 1);
-            String content = new String(bytes, StandardCharsets.UTF_8).strip();
-            if (bytes.length > MAX_BYTES || content.isEmpty()) {
-                throw new IllegalArgumentException("tokenFile: " + file + " is "
-                        + (content.isEmpty() ? "empty" : "too large") + " (expected: a token of at most 16 KiB)");
-            }
-            return content;
-        } catch (IOException e) {
-            throw new IllegalArgumentException(
-                    "tokenFile: " + file
-                            + " cannot be read. Next: Check that it exists and that this process may read it.",
-                    e);
+        String content = TextFile.read("tokenFile", file, MAX_BYTES).strip();
+        if (content.isEmpty()) {
+            throw new IllegalArgumentException("tokenFile: " + file + " is empty (expected: a token)");
         }
+        return content;
     }
 }

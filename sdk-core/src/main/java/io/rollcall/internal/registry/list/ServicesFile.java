@@ -17,6 +17,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -34,6 +35,9 @@ final class ServicesFile implements Supplier<ServiceList> {
     private static final Logger LOG = LoggerFactory.getLogger(ServicesFile.class);
     private static final int MAX_BYTES = 8 << 20;
     private static final Duration DEBOUNCE_DELAY = Duration.ofMillis(500);
+    /** Each service polls separately. They share one read of a file whose size and modification time are unchanged. */
+    private static final Duration MIN_READ_INTERVAL = Duration.ofMillis(900);
+
     private static final byte[] UNREADABLE = {0};
 
     private final Path file;
@@ -51,6 +55,12 @@ final class ServicesFile implements Supplier<ServiceList> {
 
     @GuardedBy("this")
     private byte[] parsedContent = UNREADABLE;
+
+    @GuardedBy("this")
+    private long lastReadNanos;
+
+    @GuardedBy("this")
+    private List<Long> lastAttributes = List.of();
 
     private ServicesFile(Path file, BackendContext context) {
         this.file = file;
@@ -74,6 +84,20 @@ final class ServicesFile implements Supplier<ServiceList> {
 
     @Override
     public synchronized ServiceList get() {
+        List<Long> attributes =
+                List.of(file.toFile().lastModified(), file.toFile().length());
+        boolean looksUnchanged =
+                list.revision() > 0 && attributes.equals(lastAttributes) && Arrays.equals(lastContent, parsedContent);
+        if (!looksUnchanged || time.nanoTime() - lastReadNanos >= MIN_READ_INTERVAL.toNanos()) {
+            lastAttributes = attributes;
+            lastReadNanos = time.nanoTime();
+            reload();
+        }
+        return list;
+    }
+
+    @GuardedBy("this")
+    private void reload() {
         byte[] content = UNREADABLE;
         IOException failure = null;
         try {
@@ -89,9 +113,9 @@ final class ServicesFile implements Supplier<ServiceList> {
         if (hasList
                 && (Arrays.equals(content, parsedContent)
                         || time.nanoTime() - lastChangeNanos < DEBOUNCE_DELAY.toNanos())) {
-            return list;
+            return;
         }
-        parsedContent = content;
+        parsedContent = lastContent;
         try {
             list = list.parseNextVersion(parseServices(content, failure), invalidEntries);
         } catch (IOException e) {
@@ -106,7 +130,6 @@ final class ServicesFile implements Supplier<ServiceList> {
                     "{}. The previous services stay in use. Next: correct the file. Rollcall reloads it automatically.",
                     problem);
         }
-        return list;
     }
 
     private byte[] readContent() throws IOException {

@@ -26,11 +26,15 @@ final class StaticList {
         for (String service : url.getRawSchemeSpecificPart().split(";", -1)) {
             int separatorIndex = service.indexOf('=');
             if (separatorIndex > 0) {
-                ArrayNode instances =
-                        json.putArray(service.substring(0, separatorIndex).strip());
+                String name = service.substring(0, separatorIndex);
+                if (json.has(name)) {
+                    throw new IllegalArgumentException("registry: " + name
+                            + " is listed twice (expected: once, with commas between its instances)");
+                }
+                ArrayNode instances = json.putArray(name);
                 Stream.of(service.substring(separatorIndex + 1).split(",", -1))
                         .filter(address -> !address.isBlank())
-                        .forEach(address -> instances.add(address.strip()));
+                        .forEach(instances::add);
             } else if (!service.isBlank()) {
                 throw new IllegalArgumentException("registry: \"" + service + "\" (expected: a service and its"
                         + " instances, as in static:user-service=10.0.0.1:8080,10.0.0.2:8080;order-service=…)");

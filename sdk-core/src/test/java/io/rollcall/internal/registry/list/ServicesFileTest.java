@@ -20,6 +20,7 @@ import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -67,6 +68,7 @@ class ServicesFileTest {
 
     /** Reads the file, and reads it again unchanged a moment later. */
     private ServiceView readAfterSettling() {
+        time.advance(ofSeconds(1)); // A test can write twice within the resolution of the modification time.
         users();
         time.advance(ofSeconds(1));
         return users();
@@ -226,6 +228,53 @@ class ServicesFileTest {
         write(TWO_INSTANCES);
 
         assertThat(users().instances()).hasSize(2);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"[weight=0, env=staging]", "weight=0", "{port: {grpc: 9090}}", "{tags: [a, b]}"})
+    void skipsEntryWhoseMetadataIsNotAMapOfStrings(String metadata) throws IOException {
+        write(TWO_INSTANCES + "    - {ip: 10.0.0.3, port: 8080, metadata: " + metadata + "}");
+
+        assertThat(addresses(users())).containsExactly("10.0.0.1:8080", "10.0.0.2:8080");
+        assertThat(users().invalidEntries())
+                .singleElement()
+                .satisfies(entry ->
+                        assertThat(entry.reason()).startsWith("metadata").contains("(expected: "));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "null", "[]", "{}", "{lane: null}", "{lane: ~}"})
+    void readsNullAsBlank(String metadata) throws IOException {
+        write("services: {user-service: {ip: 10.0.0.3, port: 8080, status: up, metadata: " + metadata + " }}");
+
+        assertThat(users().instances())
+                .singleElement()
+                .satisfies(instance -> assertThat(instance.metadata()).isEmpty());
+    }
+
+    @Test
+    void refusesSecondDocumentAndDeepNesting() throws IOException {
+        write(TWO_INSTANCES + "---\n" + TWO_INSTANCES);
+        assertThatThrownBy(this::users).hasMessageContaining("several YAML documents");
+
+        write("services: " + "[".repeat(50_000));
+        assertThatThrownBy(this::users).hasMessageContaining("nested deeper than 16 levels");
+    }
+
+    @Test
+    void rereadsFileThatLooksUnchangedOnlyOnceASecond() throws IOException {
+        write(TWO_INSTANCES);
+        ServiceView before = users();
+        Path file = folder.resolve("services.yaml");
+        FileTime modified = Files.getLastModifiedTime(file);
+        write(TWO_INSTANCES.replace("10.0.0.1", "10.0.0.9"));
+        Files.setLastModifiedTime(file, modified);
+
+        users();
+        time.advance(Duration.ofMillis(600));
+        assertThat(users()).isSameAs(before);
+
+        assertThat(addresses(readAfterSettling())).contains("10.0.0.9:8080");
     }
 
     @Test

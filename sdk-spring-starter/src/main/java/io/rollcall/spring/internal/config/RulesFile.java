@@ -1,12 +1,12 @@
 package io.rollcall.spring.internal.config;
 
 import io.rollcall.loadbalancer.policy.ServicePolicy;
+import io.rollcall.registry.internal.text.TextFile;
 import io.rollcall.rules.CallerIdentity;
 import io.rollcall.rules.RuleDocument;
 import io.rollcall.rules.RuleException;
 import io.rollcall.spring.InvalidSettingException;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.function.Function;
@@ -55,7 +55,7 @@ final class RulesFile {
      */
     RuleDocument read(CallerIdentity caller, Function<String, ServicePolicy> base) {
         try (var in = resource.getInputStream()) {
-            String text = new String(in.readNBytes(MAX_BYTES), StandardCharsets.UTF_8);
+            String text = TextFile.decode(in.readNBytes(MAX_BYTES));
             RuleDocument rules = RuleDocument.parse(text, location, caller, base);
             if (file().isEmpty()) { // The watcher of a file logs the warnings itself.
                 rules.warnings().forEach(warning -> LOG.warn("{}", warning));
