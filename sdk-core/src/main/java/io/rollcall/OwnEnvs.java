@@ -2,6 +2,7 @@ package io.rollcall;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.rollcall.internal.lease.ManagedRegistration;
+import io.rollcall.model.ServiceInstance;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -39,6 +40,17 @@ final class OwnEnvs {
     void set(@Nullable String env) {
         configuredEnvs = env == null || env.isBlank() ? Set.of() : Set.of(env.strip());
         listener.run();
+    }
+
+    /** Gives an instance of this process the environment that a framework has set, unless it has one. */
+    ServiceInstance applyTo(ServiceInstance instance) {
+        Set<String> envs = configuredEnvs;
+        return envs == null
+                        || envs.isEmpty()
+                        || instance.env() != null
+                        || !instance.host().isEmpty()
+                ? instance
+                : instance.toBuilder().env(envs.iterator().next()).build();
     }
 
     /** Sets the environment to that of the application's own registration, now and after each update. */

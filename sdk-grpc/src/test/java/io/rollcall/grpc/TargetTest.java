@@ -26,6 +26,8 @@ import java.io.ByteArrayInputStream;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import okhttp3.tls.HeldCertificate;
 import org.junit.jupiter.api.AutoClose;
@@ -58,6 +60,21 @@ class TargetTest {
                                 ManagedChannelBuilder.forTarget("rollcall://greeter"), fleet.rollcall)
                         .build())
                 .withMessageContaining("(expected: rollcall:///SERVICE)");
+    }
+
+    @Test
+    void otherPolicyGetsOnlyInstancesThatRequireAllows() throws Exception {
+        fleet.startServer("prod", instance -> instance.version("1.0.0"));
+        fleet.startServer("other", instance -> instance.version("2.0.0"));
+        fleet.rollcall
+                .service("greeter")
+                .setPolicy(
+                        ServicePolicy.builder().require(Subset.version("1.x")).build());
+
+        ManagedChannel channel = fleet.channel(builder ->
+                builder.defaultServiceConfig(Map.of("loadBalancingConfig", List.of(Map.of("round_robin", Map.of())))));
+
+        assertThat(GreeterFleet.call(channel, 200)).containsOnlyKeys("prod");
     }
 
     @Test

@@ -1,6 +1,5 @@
 package io.rollcall.rules;
 
-import io.rollcall.loadbalancer.policy.OutlierDetection;
 import io.rollcall.loadbalancer.policy.ServicePolicy;
 import io.rollcall.loadbalancer.route.Subset;
 import java.util.HashSet;
@@ -19,11 +18,11 @@ import java.util.TreeMap;
 record IstioService(
         String name, Value origin, ServicePolicy.Builder policy, Map<String, Subset> subsets, Set<String> kinds) {
 
-    /** Creates a service with Istio's defaults, and the retry settings of {@code basePolicy}. */
+    /** Creates a service with Istio's defaults, and the retries and outlier detection of {@code basePolicy}. */
     static IstioService of(String name, Value origin, ServicePolicy basePolicy) {
         ServicePolicy.Builder policy = ServicePolicy.builder()
                 .retry(basePolicy.retry())
-                .outlierDetection(OutlierDetection.disabled())
+                .outlierDetection(basePolicy.outlierDetection())
                 .drainingAsLastResort(false);
         return new IstioService(name, origin, policy, new TreeMap<>(), new HashSet<>());
     }

@@ -112,7 +112,7 @@ class IstioDocumentTest {
 
         assertThat(orders.strategy().name()).isEqualTo("least-request");
         assertThat(orders.slowStart()).isEqualTo(SlowStart.over(Duration.ofSeconds(30)));
-        assertThat(orders.outlierDetection()).isSameAs(OutlierDetection.disabled());
+        assertThat(orders.outlierDetection()).isEqualTo(ServicePolicy.defaults().outlierDetection());
     }
 
     @ParameterizedTest

@@ -169,6 +169,17 @@ class AllowedNetworksTest {
         assertThat(DEFAULT.and("10.0.0.0/8")).isNotEqualTo(DEFAULT.and("10.0.0.0/9"));
     }
 
+    /** Tests only the rule. Nothing connects to these addresses. */
+    @ParameterizedTest
+    @CsvSource({"100.100.100.200, 100.100.100.201", "168.63.129.16, 168.63.129.17", "fd00:ec2::254, fd00:ec2::255"})
+    void rejectsMetadataServiceUnlessItIsNamedExactly(String host, String neighbor) {
+        assertThat(DEFAULT.isOrdinary(instanceAt(host))).isFalse();
+        assertThat(isListed(DEFAULT, host)).isFalse();
+        assertThat(isListed(ALL_RANGES, host)).isFalse();
+        assertThat(isListed(DEFAULT.and(host), host)).isTrue();
+        assertThat(isListed(DEFAULT, neighbor)).isTrue();
+    }
+
     private static ServiceInstance instanceAt(String host) {
         return ServiceInstance.named("orders").host(host).port(80).build();
     }

@@ -1,6 +1,7 @@
 package io.rollcall.internal.address;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
@@ -262,6 +263,20 @@ class OwnAddressTest {
                 .isFalse();
         assertThat(NetworkRange.parse("x", "::/0").contains(address("2001:db8::5")))
                 .isTrue();
+    }
+
+    @Test
+    void waitsForMissingInterfaceIfAnotherOneCouldBeWrong() {
+        assertThatIllegalStateException()
+                .isThrownBy(ownAddress(null, List.of(), "eht1", "192.0.2.5")::get)
+                .withMessageContainingAll("eht1", "eth1");
+    }
+
+    @Test
+    void ignoresMissingInterfaceWithLocalRegistryOrSingleInterface() {
+        assertThat(ownAddress(null, List.of(), "ens5", "127.0.0.1").get()).isEqualTo("127.0.0.1");
+        assertThat(new OwnAddress(null, List.of(), "ens5", () -> INTERFACES.subList(0, 4), () -> null).get())
+                .isEqualTo("192.0.2.5");
     }
 
     private static String addressAmong(NetworkInterfaceInfo... interfaces) {

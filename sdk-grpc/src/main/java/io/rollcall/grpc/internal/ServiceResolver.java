@@ -9,12 +9,14 @@ import io.grpc.SynchronizationContext.ScheduledHandle;
 import io.rollcall.DiscoveredService;
 import io.rollcall.Rollcall;
 import io.rollcall.event.Subscription;
+import io.rollcall.loadbalancer.policy.InternalPolicy;
 import io.rollcall.model.InstanceStatus;
 import io.rollcall.model.ServiceInstance;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -30,11 +32,15 @@ final class ServiceResolver extends NameResolver {
     /** The attribute that holds the service to which the resolved instances belong. */
     static final Attributes.Key<DiscoveredService> SERVICE = Attributes.Key.create("rollcall-service");
 
+    /** The attribute with which Rollcall's balancer reports that it receives the results. */
+    static final Attributes.Key<AtomicBoolean> IS_ROLLCALL_BALANCER = Attributes.Key.create("rollcall-balancer");
+
     private static final long DNS_WAIT_MILLIS = 100;
 
     private final DiscoveredService service;
     private final Args args;
     private final KnownHosts hosts;
+    private final AtomicBoolean isRollcallBalancer = new AtomicBoolean();
     private Subscription subscription = () -> {};
     private @Nullable Listener2 listener;
     private List<ServiceInstance> instances = List.of();
@@ -101,14 +107,26 @@ final class ServiceResolver extends NameResolver {
         }
     }
 
+    /** A service config can name another policy, such as {@code round_robin}, which would ignore {@code require}. */
     private void publish() {
-        List<EquivalentAddressGroup> addresses = instances.stream()
+        if (!isRollcallBalancer.get()) {
+            publishInstances(instances.stream()
+                    .filter(instance -> InternalPolicy.allows(service.policy(), instance))
+                    .toList());
+        }
+        if (isRollcallBalancer.get()) {
+            publishInstances(instances);
+        }
+    }
+
+    private void publishInstances(List<ServiceInstance> listedInstances) {
+        List<EquivalentAddressGroup> addresses = listedInstances.stream()
                 .flatMap(instance -> hosts
                         .addressesOf(instance.host())
                         .map(hostAddresses -> InstanceAddress.of(instance, hostAddresses))
                         .stream())
                 .toList();
-        if (!addresses.isEmpty() || instances.isEmpty()) {
+        if (!addresses.isEmpty() || listedInstances.isEmpty()) {
             publish(StatusOr.fromValue(addresses));
         }
     }
@@ -133,7 +151,10 @@ final class ServiceResolver extends NameResolver {
         if (listener != null) {
             listener.onResult2(ResolutionResult.newBuilder()
                     .setAddressesOrError(addresses)
-                    .setAttributes(Attributes.newBuilder().set(SERVICE, service).build())
+                    .setAttributes(Attributes.newBuilder()
+                            .set(SERVICE, service)
+                            .set(IS_ROLLCALL_BALANCER, isRollcallBalancer)
+                            .build())
                     .build());
         }
     }

@@ -9,8 +9,8 @@ import org.springframework.boot.http.client.ClientHttpRequestFactoryBuilder;
 import org.springframework.boot.http.client.autoconfigure.ClientHttpRequestFactoryBuilderCustomizer;
 
 /**
- * Warns if the application configures Spring Boot's request factory, which the built-in client does not use. Using that
- * factory would send the calls to services through its proxy. This class is thread-safe.
+ * Finds the beans with which the application configures Spring Boot's request factory. That factory gets only the calls
+ * to external hosts, because the calls to services would otherwise go through its proxy. This class is thread-safe.
  */
 final class IgnoredFactoryBeans {
     private final ConfigurableListableBeanFactory beans;
@@ -20,21 +20,18 @@ final class IgnoredFactoryBeans {
         this.beans = beans;
     }
 
-    void warnOnce() {
-        if (checked.getAndSet(true)) {
-            return;
-        }
-        List<String> names = Stream.of(
-                        ClientHttpRequestFactoryBuilder.class, ClientHttpRequestFactoryBuilderCustomizer.class)
+    List<String> names() {
+        return Stream.of(ClientHttpRequestFactoryBuilder.class, ClientHttpRequestFactoryBuilderCustomizer.class)
                 .flatMap(type -> Stream.of(beans.getBeanNamesForType(type, true, false)))
                 .filter(name -> !isFromSpring(name))
                 .toList();
-        if (!names.isEmpty()) {
+    }
+
+    void warnOnce() {
+        if (!checked.getAndSet(true) && !names().isEmpty()) {
             LoggerFactory.getLogger(IgnoredFactoryBeans.class).warn("""
-                    Rollcall's built-in RestClient ignores the beans {}, also for external hosts, so their timeouts, \
-                    proxy and TLS settings do not apply. Next: use Spring Boot's HTTP client properties, or inject the \
-                    ClientHttpRequestFactoryBuilder and call requestFactory(factoryBuilder.build(settings)) on the \
-                    balanced builder. A proxy of that factory then also gets the calls to services.""", names);
+                    Rollcall's built-in RestClient ignores the beans {} in calls to services. Next: set the services' \
+                    timeouts and certificates with rollcall.defaults.timeout and rollcall.service-tls.bundle.""", names());
         }
     }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rollcall.spring.autoconfigure.RollcallAutoConfiguration;
 import io.rollcall.testing.HttpInstance;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -17,6 +18,8 @@ import org.springframework.boot.http.client.autoconfigure.imperative.ImperativeH
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.http.client.ClientHttpRequestFactory;
+import org.springframework.http.client.SimpleClientHttpRequestFactory;
 import org.springframework.web.client.RestClient;
 
 @Isolated("Reads the log")
@@ -44,9 +47,32 @@ class IgnoredFactoryBeansTest {
     void warnsOnceAboutBeansOfApplication(CapturedOutput log) {
         app.withBean("proxyFactory", ClientHttpRequestFactoryBuilder.class, ClientHttpRequestFactoryBuilder::jdk)
                 .withBean("timeouts", ClientHttpRequestFactoryBuilderCustomizer.class, () -> builder -> builder)
-                .run(context -> callExternalHost(context.getBean(Builders.class)));
+                .withPropertyValues("rollcall.registry=static:users="
+                        + partner.instance().build().authority())
+                .run(context -> call("users", context.getBean(Builders.class)));
 
         assertThat(log).containsOnlyOnce(WARNING + " [proxyFactory, timeouts]");
+    }
+
+    @Test
+    void factoryOfApplicationSendsOnlyToExternalHosts() {
+        List<String> hosts = new ArrayList<>();
+        ClientHttpRequestFactory factory = (url, method) -> {
+            hosts.add(url.getHost());
+            return new SimpleClientHttpRequestFactory().createRequest(url, method);
+        };
+
+        app.withBean("proxyFactory", ClientHttpRequestFactoryBuilder.class, () -> settings -> factory)
+                .withPropertyValues("rollcall.registry=static:users="
+                        + partner.instance().build().authority())
+                .run(context -> {
+                    Builders builders = context.getBean(Builders.class);
+                    builders.first.build().get().uri("http://users/").retrieve().toBodilessEntity();
+                    assertThat(hosts).isEmpty();
+
+                    callExternalHost(builders);
+                    assertThat(hosts).hasSize(2);
+                });
     }
 
     @Test
@@ -60,12 +86,12 @@ class IgnoredFactoryBeansTest {
     }
 
     private void callExternalHost(Builders builders) {
+        call(partner.instance().build().authority(), builders);
+    }
+
+    private static void call(String host, Builders builders) {
         for (RestClient.Builder builder : List.of(builders.first, builders.second)) {
-            builder.build()
-                    .get()
-                    .uri("http://" + partner.instance().build().authority())
-                    .retrieve()
-                    .toBodilessEntity();
+            builder.build().get().uri("http://" + host).retrieve().toBodilessEntity();
         }
     }
 }

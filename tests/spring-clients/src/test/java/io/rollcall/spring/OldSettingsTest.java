@@ -211,7 +211,7 @@ class OldSettingsTest {
     }
 
     @Test
-    void keepsConfigPathTagOfUrlThatIsSetInCode() {
+    void keepsConsulTagsOfUrlThatIsSetInCode() {
         try (MockRegistry registry = MockRegistry.start()) {
             RollcallBuilderCustomizer customizer =
                     builder -> builder.registry("consul://127.0.0.1:" + registry.port() + "?tag=configPath=/proxy");

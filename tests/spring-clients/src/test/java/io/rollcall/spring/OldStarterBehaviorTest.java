@@ -155,26 +155,11 @@ class OldStarterBehaviorTest {
     }
 
     @ParameterizedTest
-    @CsvSource({
-        "eureka.client.healthcheck.enabled=true, 1",
-        "eureka.client.register-with-eureka=false, 0",
-        "rollcall.migration.ignore=eureka.client.status.mapping, 0"
-    })
-    void warnsOnceIfEurekaStatusMappingIsLost(String setting, int warnings, CapturedOutput output) {
-        smallApplication(eureka, "eureka.client.status.mapping.FATAL=DOWN", setting)
-                .run()
-                .close();
-
-        assertThat(output.getOut().lines().filter(line -> line.contains("status.mapping has no effect")))
-                .hasSize(warnings);
-    }
-
-    @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             eureka.instance.home-page-url=http://shop/orders | 1
             eureka.instance.home-page-url-path=/orders | 1
             eureka.instance.home-page-url-path=/ | 0
-            eureka.instance.initial-status=STARTING eureka.instance.home-page-url-path=/orders | 1
+            eureka.instance.a-s-g-name=orders eureka.instance.home-page-url-path=/orders | 1
             eureka.instance.initial-status=UP | 0
             eureka.instance.a-s-g-name=orders | 1
             eureka.instance.data-center-info.name=Amazon | 1

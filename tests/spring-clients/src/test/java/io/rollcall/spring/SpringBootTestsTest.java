@@ -5,14 +5,18 @@ import static org.awaitility.Awaitility.await;
 
 import io.rollcall.Rollcall;
 import io.rollcall.mock.MockRegistry;
+import java.util.Map;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.boot.test.context.SpringBootTest;
 import org.springframework.boot.test.context.SpringBootTest.WebEnvironment;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.core.env.MapPropertySource;
 import org.springframework.test.context.DynamicPropertyRegistrar;
 import org.springframework.test.context.DynamicPropertyRegistry;
 import org.springframework.test.context.TestContext;
@@ -24,7 +28,13 @@ class SpringBootTestsTest {
     private static final String OLD_PORT = "spring.cloud.consul.discovery.port=${server.port}";
 
     @ParameterizedTest
-    @ValueSource(classes = {MockServlet.class, MockServletWithOldPort.class, MockWebFluxWithOldPort.class})
+    @ValueSource(
+            classes = {
+                MockServlet.class,
+                MockServletWithOldPort.class,
+                MockWebFluxWithOldPort.class,
+                ApplicationsPort.class
+            })
     void registersNothingWithoutServer(Class<?> test) {
         runTest(
                 test,
@@ -32,10 +42,11 @@ class SpringBootTestsTest {
                         .isEmpty());
     }
 
-    @Test
-    void registersExplicitPortWithoutServer() {
+    @ParameterizedTest
+    @ValueSource(classes = {ExplicitPort.class, ApplicationsPortWithOwnRegistry.class})
+    void registersWithoutServerIfTestSetsPortOrRegistry(Class<?> test) {
         runTest(
-                ExplicitPort.class,
+                test,
                 context -> assertThat(context.getBean(Rollcall.class).registrations())
                         .hasSize(1));
     }
@@ -99,6 +110,24 @@ class SpringBootTestsTest {
             webEnvironment = WebEnvironment.RANDOM_PORT,
             properties = {"rollcall.server.shed-load=true", "rollcall.report-load=true"})
     static class DynamicRegistry extends ConsulSettings {}
+
+    /** The port and the registry are those of the application, and not of the test. */
+    @SpringBootTest(classes = {OldSettingsTest.OnlyRollcall.class, ApplicationSettings.class})
+    static class ApplicationsPort extends ConsulSettings {}
+
+    @TestPropertySource(properties = "rollcall.registry=consul://127.0.0.1:1")
+    static class ApplicationsPortWithOwnRegistry extends ApplicationsPort {}
+
+    static class ApplicationSettings {
+        @Bean
+        static BeanFactoryPostProcessor applicationProperties(ConfigurableEnvironment environment) {
+            return beans -> environment
+                    .getPropertySources()
+                    .addLast(new MapPropertySource(
+                            "application",
+                            Map.of("rollcall.instance.port", "8080", "rollcall.registry", "consul://127.0.0.1:1")));
+        }
+    }
 
     static class OptOutRegistrar implements DynamicPropertyRegistrar {
         @Override

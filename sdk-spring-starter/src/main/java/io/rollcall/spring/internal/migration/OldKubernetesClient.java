@@ -5,8 +5,12 @@ import static io.rollcall.spring.internal.migration.LostSetting.anyValueExcept;
 import static io.rollcall.spring.internal.migration.LostSetting.replacedByParameter;
 import static io.rollcall.spring.internal.migration.LostSetting.replacedByProperty;
 
+import io.rollcall.registry.internal.text.TextFile;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.springframework.boot.cloud.CloudPlatform;
 import org.springframework.core.env.ConfigurableEnvironment;
@@ -18,6 +22,14 @@ final class OldKubernetesClient extends UntranslatedClient {
     private static final String DISCOVERY = PREFIX + "discovery.";
     private static final String SERVICE_LABELS = DISCOVERY + "service-labels";
     private static final String FILTER = DISCOVERY + "filter";
+    private static final String NAMESPACE = PREFIX + "client.namespace";
+    private static final String NAMESPACE_FILE = "/var/run/secrets/kubernetes.io/serviceaccount/namespace";
+    private static final List<String> LOCATORS = List.of(
+            "spring.cloud.gateway.discovery.locator.", "spring.cloud.gateway.server.webflux.discovery.locator.");
+    /** Matches {@code metadata['a'] != 'b'}, {@code metadata['a'] == null} and {@code !metadata.containsKey('a')}. */
+    private static final Pattern EXCLUDED_METADATA =
+            Pattern.compile("metadata[^\\s=!]*\\s*(!=\\s*['\"]|==\\s*null)|![^=&|]*metadata");
+
     private static final String NAMESPACE_ADVICE = "Call a service in another namespace as name.namespace.";
     private static final String PORT_ADVICE = "Give each Service with several ports the label primary-port-name.";
     private static final String SERVER_ADVICE =
@@ -50,8 +62,7 @@ final class OldKubernetesClient extends UntranslatedClient {
     @Override
     List<LostSetting> lostSettings() {
         return List.of(
-                replacedByParameter(PREFIX + "client.namespace", ANY_VALUE, "namespace")
-                        .stillUsedBy("the ConfigMap and Secret support"),
+                replacedByParameter(NAMESPACE, ANY_VALUE, "namespace").stillUsedBy("the ConfigMap and Secret support"),
                 new LostSetting(
                         PREFIX + "client.master-url", anyValueExcept("https://kubernetes.default.svc"), SERVER_ADVICE),
                 new LostSetting(DISCOVERY + "discovery-server-url", ANY_VALUE, SERVER_ADVICE),
@@ -105,6 +116,7 @@ final class OldKubernetesClient extends UntranslatedClient {
                     new LostSetting(FILTER, "(?s).*", "Check that the URL's selector hides the same Services."));
             return;
         }
+        LOCATORS.forEach(locator -> checkLocator(settings, locator, url, report));
         String selector = settings.getMap(SERVICE_LABELS).entrySet().stream()
                 .map(label -> label.getKey() + "=" + label.getValue())
                 .sorted()
@@ -123,19 +135,52 @@ final class OldKubernetesClient extends UntranslatedClient {
                         + " and use a registry URL such as " + addSelector(url, "expose=true") + " instead.");
     }
 
-    @Override
-    void checkProfiles(ConfigurableEnvironment environment, MigrationReport report) {
-        if (!CloudPlatform.KUBERNETES.isActive(environment) || environment.matchesProfiles("kubernetes")) {
-            return;
+    /** Plain labels are not metadata, so an expression that excludes a label now accepts every Service. */
+    private static void checkLocator(OldSettings settings, String locator, String url, MigrationReport report) {
+        String expression = settings.getString(locator + "include-expression", "");
+        if (settings.getBoolean(locator + "enabled", false)
+                && EXCLUDED_METADATA.matcher(expression).find()) {
+            report.reject(
+                    locator + "include-expression",
+                    null,
+                    "Only labels with the prefix rollcall.io/ are metadata, so the gateway may publish every Service."
+                            + " Use a registry URL such as " + addSelector(url, "internal!=true") + " instead.");
         }
+    }
+
+    @Override
+    void checkPod(ConfigurableEnvironment environment, String url, MigrationReport report) {
+        if (CloudPlatform.KUBERNETES.isActive(environment)) {
+            checkNamespace(OldSettings.of(environment), url, report);
+            checkProfile(environment, report);
+        }
+    }
+
+    private static void checkNamespace(OldSettings settings, String url, MigrationReport report) {
+        String namespace = settings.getString(NAMESPACE);
+        Path file = Path.of(settings.getString(PREFIX + "client.service-account-namespace-path", NAMESPACE_FILE));
+        if (namespace != null
+                && !hasParameter(url, "namespace")
+                && Files.isReadable(file)
+                && !TextFile.read(NAMESPACE, file, 1 << 10).strip().equals(namespace.strip())) {
+            report.reject(
+                    NAMESPACE,
+                    null,
+                    "Calls would go to the pod's own namespace. Add namespace=" + namespace
+                            + " to the registry's URL.");
+        }
+    }
+
+    private static void checkProfile(ConfigurableEnvironment environment, MigrationReport report) {
         for (String extension : List.of("properties", "yaml", "yml")) {
             String file = "application-kubernetes." + extension;
             boolean exists = new ClassPathResource(file).exists() || new ClassPathResource("config/" + file).exists();
             boolean isImported = environment.getPropertySources().stream()
                     .anyMatch(source -> source.getName().contains(file));
-            if (exists && !isImported) {
-                report.warnAboutKey(
+            if (exists && !isImported && !environment.matchesProfiles("kubernetes")) {
+                report.reject(
                         file,
+                        null,
                         "Unlike Spring Cloud Kubernetes, Rollcall does not activate that profile. Keep the file, and"
                                 + " add kubernetes to SPRING_PROFILES_ACTIVE.");
             }

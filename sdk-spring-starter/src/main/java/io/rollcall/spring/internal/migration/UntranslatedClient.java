@@ -37,7 +37,7 @@ public abstract class UntranslatedClient {
                     .findFirst()
                     .ifPresent(url -> {
                         client.reportKeys(settings, url, report);
-                        client.checkProfiles(environment, report);
+                        client.checkPod(environment, url, report);
                     });
         }
         return report;
@@ -62,8 +62,8 @@ public abstract class UntranslatedClient {
 
     abstract void checkUrl(OldSettings settings, String url, MigrationReport report);
 
-    /** Reports the configuration files whose profile only the old starter activated. */
-    void checkProfiles(ConfigurableEnvironment environment, MigrationReport report) {}
+    /** Reports the settings that had an effect only inside a Kubernetes cluster. */
+    void checkPod(ConfigurableEnvironment environment, String url, MigrationReport report) {}
 
     /** Returns the keys that can cause a warning or an error. */
     final List<String> reportedKeys() {

@@ -1,7 +1,9 @@
 package io.rollcall.spring.internal.migration;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.rollcall.spring.InvalidSettingException;
 import io.rollcall.spring.RollcallBuilderCustomizer;
@@ -107,8 +109,8 @@ class UntranslatedClientTest {
             application-kubernetes.yml               | zookeeper://a | kubernetes | prod            | false
             application-prod.yml                     | kubernetes:   | kubernetes | prod            | false
             """)
-    void warnsAboutProfileThatOldStarterActivated(
-            String file, String url, String platform, String profiles, boolean warns, @TempDir Path classes)
+    void rejectsUnusedProfileThatOldStarterActivated(
+            String file, String url, String platform, String profiles, boolean isRejected, @TempDir Path classes)
             throws IOException {
         Files.createDirectory(classes.resolve("config"));
         Files.createFile(classes.resolve(file));
@@ -118,11 +120,47 @@ class UntranslatedClientTest {
         runWithClasses(classes, () -> {
             MigrationReport report = UntranslatedClient.createReport(environment, List.of(url));
 
-            assertThat(report.describeLostSettings(List.of()).contains("SPRING_PROFILES_ACTIVE"))
-                    .isEqualTo(warns);
-            assertThat(report.describeLostSettings(List.of("application-kubernetes")))
-                    .isEmpty();
+            Throwable failure = catchThrowable(() -> report.check(List.of()));
+            assertThat(String.valueOf(failure).contains("SPRING_PROFILES_ACTIVE"))
+                    .isEqualTo(isRejected);
+            report.check(List.of("application-kubernetes"));
         });
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+            kubernetes:            | metadata['internal']!='true'     | true
+            kubernetes:            | !metadata.containsKey('private') | true
+            kubernetes:?selector=a | metadata['internal']!='true'     | false
+            kubernetes:            | metadata['expose']=='true'       | false
+            kubernetes:            | serviceId!='kubernetes'          | false
+            """)
+    void rejectsLocatorExpressionThatNoLongerHidesServices(String url, String expression, boolean isRejected) {
+        String locator = "gateway.server.webflux.discovery.locator.";
+        MigrationReport report = report(url, locator + "enabled=true " + locator + "include-expression=" + expression);
+
+        assertThat(catchThrowable(() -> report.check(List.of())) != null).isEqualTo(isRejected);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "kubernetes:, kubernetes, billing, true",
+        "kubernetes:, kubernetes, shop, false",
+        "kubernetes:, none, billing, false",
+        "kubernetes:?namespace=shop, kubernetes, billing, false"
+    })
+    void rejectsOldNamespaceThatIsNotThePodsOwn(
+            String url, String platform, String namespace, boolean isRejected, @TempDir Path folder)
+            throws IOException {
+        Path file = Files.writeString(folder.resolve("namespace"), "shop");
+        MockEnvironment environment = new MockEnvironment()
+                .withProperty("spring.main.cloud-platform", platform)
+                .withProperty("spring.cloud.kubernetes.client.namespace", namespace)
+                .withProperty("spring.cloud.kubernetes.client.service-account-namespace-path", file.toString());
+
+        MigrationReport report = UntranslatedClient.createReport(environment, List.of(url));
+
+        assertThat(catchThrowable(() -> report.check(List.of())) != null).isEqualTo(isRejected);
     }
 
     @Test
@@ -135,7 +173,7 @@ class UntranslatedClientTest {
             ConfigDataEnvironmentPostProcessor.applyTo(environment);
 
             MigrationReport report = UntranslatedClient.createReport(environment, List.of("kubernetes:"));
-            assertThat(report.describeLostSettings(List.of())).isEmpty();
+            assertThatNoException().isThrownBy(() -> report.check(List.of()));
         });
     }
 

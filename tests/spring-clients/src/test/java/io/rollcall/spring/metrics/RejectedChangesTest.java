@@ -61,6 +61,7 @@ class RejectedChangesTest {
             for (String properties : List.of(
                     "rollcall.services.users.strategy: randon",
                     "rollcall.services.users.timeout: soon",
+                    "rollcall.services.users.route: [{to: {version: 1.x}}]",
                     "rollcall.services.users.routes: [{to: {version: '>>1'}}]",
                     "rollcall.services.users.hash-key: " + Application.FORBIDDEN_KEY)) {
                 for (int repetition = 0; repetition < 2; repetition++) {
@@ -102,7 +103,7 @@ class RejectedChangesTest {
     @ValueSource(booleans = {false, true})
     void warnsOnceAboutNewUnknownKeyAsStartupDoes(boolean lazy, CapturedOutput output) throws IOException {
         String sharedKey = "rollcall.future-key: true\n";
-        String typo = sharedKey + "rollcall.services.users.route: [{to: {version: 1.x}}]\n";
+        String typo = sharedKey + "rollcall.hartbeat: 3s\n";
         Files.writeString(folder.resolve("application.yaml"), sharedKey);
         try (ConfigurableApplicationContext app = start(lazy)) {
             refresh(app, typo);

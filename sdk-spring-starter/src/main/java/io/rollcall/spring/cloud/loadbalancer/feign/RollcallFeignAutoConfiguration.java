@@ -25,4 +25,9 @@ final class RollcallFeignAutoConfiguration {
     static FeignClientReplacement rollcallFeignClientReplacement(ConfigurableListableBeanFactory beans) {
         return new FeignClientReplacement(beans);
     }
+
+    @Bean
+    static FeignClientCapability rollcallFeignClientCapability(FeignClientReplacement replacement) {
+        return new FeignClientCapability(replacement);
+    }
 }

@@ -8,7 +8,6 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
-import ch.qos.logback.core.read.ListAppender;
 import feign.Client;
 import feign.Request;
 import feign.Response;
@@ -53,10 +52,11 @@ import org.springframework.cloud.loadbalancer.support.LoadBalancerClientFactory;
 import org.springframework.cloud.openfeign.EnableFeignClients;
 import org.springframework.cloud.openfeign.FeignAutoConfiguration;
 import org.springframework.cloud.openfeign.FeignClient;
+import org.springframework.cloud.openfeign.loadbalancer.FeignBlockingLoadBalancerClient;
 import org.springframework.cloud.openfeign.loadbalancer.FeignLoadBalancerAutoConfiguration;
 import org.springframework.cloud.openfeign.loadbalancer.LoadBalancerFeignRequestTransformer;
+import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
-import org.springframework.context.annotation.Lazy;
 import org.springframework.web.bind.annotation.GetMapping;
 
 class RollcallFeignTest {
@@ -255,31 +255,75 @@ class RollcallFeignTest {
                 .run(context -> assertThat(context.getBean(Client.class)).isSameAs(customClient));
     }
 
-    @ParameterizedTest
-    @ValueSource(classes = {EagerPostProcessor.class, LazyPostProcessor.class})
-    void warnsIfPostProcessorNeedsFeignClientTooEarly(Class<?> postProcessor) {
-        Logger logger = (Logger) LoggerFactory.getLogger(FeignClientReplacement.class);
-        ListAppender<ILoggingEvent> log = new ListAppender<>();
-        log.start();
-        logger.addAppender(log);
-        try {
-            app.withBean(postProcessor).run(context -> {
-                boolean isLazy = postProcessor == LazyPostProcessor.class;
+    record EagerPostProcessor(Users users) implements BeanPostProcessor {}
 
-                assertThat(context.getBean(Client.class) instanceof RollcallFeignClient)
-                        .isEqualTo(isLazy);
-                assertThat(List.copyOf(log.list))
-                        .filteredOn(event -> event.getMessage().contains("@Lazy"))
-                        .hasSize(isLazy ? 0 : 1);
-            });
-        } finally {
-            logger.detachAppender(log);
+    @Test
+    void retriesWithClientFromConfigurationClass() {
+        users.kill(1);
+
+        app.run(context -> {
+            for (int i = 0; i < 4; i++) {
+                assertThat(readBody(context.getBean(Configured.class).get())).isEqualTo("u-2");
+            }
+        });
+    }
+
+    @Test
+    void retriesWithClientThatWasCreatedEarly() {
+        users.kill(1);
+
+        app.withBean(EagerPostProcessor.class).run(context -> {
+            for (int i = 0; i < 4; i++) {
+                assertThat(readBody(context.getBean(Users.class).get())).isEqualTo("u-2");
+            }
+        });
+    }
+
+    @Test
+    void subclassKeepsRunningAndGetsTheTimeout() {
+        app.withUserConfiguration(SubclassConfiguration.class)
+                .withPropertyValues("rollcall.defaults.timeout=20s")
+                .run(context -> {
+                    assertThat(readBody(context.getBean(Users.class).get())).startsWith("u-");
+                    assertThat(context.getBean(RecordingSubclass.class).readTimeouts)
+                            .singleElement()
+                            .satisfies(millis -> assertThat(millis).isBetween(1, 20_001));
+                });
+    }
+
+    static class RecordingSubclass extends FeignBlockingLoadBalancerClient {
+        final List<Integer> readTimeouts = new ArrayList<>();
+
+        RecordingSubclass(LoadBalancerClient client, LoadBalancerClientFactory factory) {
+            super(new Client.Default(null, null), client, factory, List.of());
+        }
+
+        @Override
+        public Response execute(Request request, Request.Options options) throws IOException {
+            readTimeouts.add(options.readTimeoutMillis());
+            return super.execute(request, options);
         }
     }
 
-    record EagerPostProcessor(Users users) implements BeanPostProcessor {}
+    static class SubclassConfiguration {
+        @Bean
+        RecordingSubclass subclass(LoadBalancerClient client, LoadBalancerClientFactory factory) {
+            return new RecordingSubclass(client, factory);
+        }
+    }
 
-    record LazyPostProcessor(@Lazy Users users) implements BeanPostProcessor {}
+    static class OwnClientConfiguration {
+        @Bean
+        Client ownClient(LoadBalancerClient client, LoadBalancerClientFactory factory) {
+            return new FeignBlockingLoadBalancerClient(new Client.Default(null, null), client, factory, List.of());
+        }
+    }
+
+    @FeignClient(name = "user-service", contextId = "configured", configuration = OwnClientConfiguration.class)
+    interface Configured {
+        @GetMapping("/")
+        Response get();
+    }
 
     @Test
     void canBeDisabled() {
@@ -307,7 +351,7 @@ class RollcallFeignTest {
     }
 
     @Configuration(proxyBeanMethods = false)
-    @EnableFeignClients(clients = {Users.class, MissingService.class, Legacy.class, Fixed.class})
+    @EnableFeignClients(clients = {Users.class, MissingService.class, Legacy.class, Fixed.class, Configured.class})
     static class Clients {}
 
     @FeignClient("user-service")

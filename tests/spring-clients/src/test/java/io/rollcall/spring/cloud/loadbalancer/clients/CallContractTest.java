@@ -310,6 +310,20 @@ class CallContractTest {
         assertThat(orders).as("after %s", thrown).hasValue(1);
     }
 
+    /** A gateway's visitor cannot know whether the service honors the key. */
+    @ParameterizedTest
+    @MethodSource(CLIENTS)
+    void keyMakesPostRetryableUnlessItComesFromVisitorOfGateway(ContractClient client) throws Exception {
+        HttpHandler handler = exchange -> HttpInstance.sendResponse(exchange, 504, "still running");
+        users.add("1.0.0", handler);
+        users.add("1.0.0", handler);
+        configure(client, 2, policy -> policy);
+
+        client.client().apply(apps).send("POST", service, "/", Map.of(RollcallHeaders.IDEMPOTENCY_KEY, "1"), null);
+
+        assertThat(users.requests()).isEqualTo(client.toString().startsWith("Gateway") ? 1 : 2);
+    }
+
     @ParameterizedTest
     @MethodSource(CLIENTS)
     void writeIsRepeatedAfter504OnlyWithIdempotencyKey(ContractClient client) throws Exception {
