@@ -69,6 +69,23 @@ class DiscoveryTest {
     }
 
     @Test
+    void onlyCompletesFirstLookupsIfUpdatesAreDisabled() {
+        fixture.discovery.disableUpdates();
+        registry.uninitialized = true;
+        CachedService users = fixture.watchService("users");
+
+        registry.uninitialized = false;
+        registry.setView("incarnation-1", 1, up("a"));
+        fixture.advance(Duration.ofSeconds(6));
+        assertThat(users.hasSnapshot()).isTrue();
+        registry.fetches.clear();
+        fixture.advance(Duration.ofMinutes(5));
+
+        assertThat(registry.fetches).isEmpty();
+        assertThat(registry.watchRequests).isEmpty();
+    }
+
+    @Test
     void keepsInstancesWhileRestartedRegistryDoesNotKnowService() {
         CachedService users = watchWith(up("a"));
         registry.uninitialized = true;

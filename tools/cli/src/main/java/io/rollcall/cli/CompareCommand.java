@@ -63,7 +63,7 @@ final class CompareCommand extends ReadingCommand implements Callable<Integer> {
     /** All instances that are up in a registry. */
     private record Fleet(String registry, List<ServiceInstance> instances) {
         static Fleet load(RollcallBuilder connection, IgnoreOption ignoredServices) {
-            try (Rollcall rollcall = connection.build()) {
+            try (Rollcall rollcall = withoutWatches(connection.build())) {
                 return new Fleet(
                         rollcall.discoveryRegistries().get(0),
                         rollcall.services().stream()

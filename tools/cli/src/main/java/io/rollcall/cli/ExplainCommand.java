@@ -24,7 +24,7 @@ final class ExplainCommand extends ReadingCommand implements Runnable {
 
     @Override
     public void run() {
-        try (Rollcall rollcall = registry.connectAsCaller()) {
+        try (Rollcall rollcall = withoutWatches(registry.connectAsCaller())) {
             DiscoveredService discoveredService = rollcall.service(service);
             registry.requireInstances(discoveredService);
             Explanation explanation = discoveredService.explain(headers.asContext());

@@ -16,7 +16,7 @@ final class InstancesCommand extends ReadingCommand implements Runnable {
 
     @Override
     public void run() {
-        try (Rollcall rollcall = registry.connect()) {
+        try (Rollcall rollcall = withoutWatches(registry.connect())) {
             ServiceSnapshot snapshot = registry.requireInstances(rollcall.service(service));
             output.print(
                     Listing.of(snapshot), () -> InstanceView.table(snapshot).toString());

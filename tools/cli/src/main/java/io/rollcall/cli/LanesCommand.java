@@ -22,7 +22,7 @@ import picocli.CommandLine.Command;
 final class LanesCommand extends ReadingCommand implements Runnable {
     @Override
     public void run() {
-        try (Rollcall rollcall = registry.connect()) {
+        try (Rollcall rollcall = withoutWatches(registry.connect())) {
             Map<String, List<InstanceView>> lanes = rollcall.services().stream()
                     .flatMap(name -> rollcall.service(name).instances().stream())
                     .filter(instance -> instance.metadata(Metadata.LANE) != null)

@@ -1,5 +1,7 @@
 package io.rollcall.cli;
 
+import io.rollcall.InternalRollcall;
+import io.rollcall.Rollcall;
 import io.rollcall.cli.terminal.Output;
 import picocli.CommandLine.Mixin;
 
@@ -10,4 +12,12 @@ abstract class ReadingCommand {
 
     @Mixin
     Output output = new Output();
+
+    /**
+     * Makes a new client read each service only once. Watching all services can use up a Consul agent's connections.
+     */
+    static Rollcall withoutWatches(Rollcall rollcall) {
+        InternalRollcall.disableUpdates(rollcall);
+        return rollcall;
+    }
 }

@@ -16,7 +16,7 @@ final class ServicesCommand extends ReadingCommand implements Runnable {
 
     @Override
     public void run() {
-        try (Rollcall rollcall = registry.connect()) {
+        try (Rollcall rollcall = withoutWatches(registry.connect())) {
             List<Row> rows = rollcall.services().stream()
                     .filter(name -> !ignoredServices.contains(name))
                     .map(name -> Row.of(rollcall.service(name).snapshot()))
