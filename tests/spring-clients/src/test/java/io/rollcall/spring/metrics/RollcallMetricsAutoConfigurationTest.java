@@ -5,16 +5,23 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.rollcall.Rollcall;
 import io.rollcall.metrics.RollcallMetrics;
 import io.rollcall.mock.MockRegistry;
+import io.rollcall.mock.upstream.Upstream;
 import io.rollcall.spring.RollcallRegistration;
 import io.rollcall.spring.TestApplication;
 import io.rollcall.spring.autoconfigure.RollcallAutoConfiguration;
 import io.rollcall.spring.autoconfigure.RollcallRegistrationAutoConfiguration;
+import java.io.IOException;
+import java.util.List;
+import okhttp3.Request;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.parallel.Isolated;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
@@ -58,6 +65,55 @@ class RollcallMetricsAutoConfigurationTest {
                             .gauge()
                             .value())
                     .isEqualTo(1);
+        }
+    }
+
+    @Test
+    void exportsOnlyTheTimerOfCallsFromTheObservations() throws IOException {
+        assertThat(findObservationMeters()).containsExactly("rollcall.client.calls");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "enable.rollcall=true, calls calls.retry requests",
+        "enable.rollcall.client.calls=true, calls calls.retry",
+        "enable[rollcall.client.requests]=true, calls requests",
+        "enable.rollcall.client.requests=false, calls",
+        "distribution.slo.rollcall.client.requests=1s, calls requests",
+        "distribution.percentiles-histogram.rollcall.client.calls=true, calls"
+    })
+    void exportsTheMetersThatBootsPropertiesName(String property, String meters) throws IOException {
+        assertThat(findObservationMeters("management.metrics." + property))
+                .filteredOn(name -> !name.endsWith(".active")) // Not all Boot versions have these timers.
+                .map(name -> name.replace("rollcall.client.", ""))
+                .containsExactlyInAnyOrder(meters.split(" "));
+    }
+
+    /** In YAML, a key has an empty value if all of its children are commented out. */
+    @Test
+    void acceptsEmptyParentKey() throws IOException {
+        assertThat(findObservationMeters("management.metrics=")).containsExactly("rollcall.client.calls");
+    }
+
+    /**
+     * Makes a call with a retry, and returns the names of the meters that Spring Boot derives from its observations.
+     */
+    private List<String> findObservationMeters(String... properties) throws IOException {
+        try (Upstream users = registry.upstream("users")
+                        .instances(2)
+                        .respond(503, "busy")
+                        .start();
+                ConfigurableApplicationContext app =
+                        TestApplication.startWithoutWeb("worker", registry.uri(), properties)) {
+            Request request = new Request.Builder().url("http://users/").build();
+            app.getBean(Rollcall.class).httpClient().newCall(request).execute().close();
+
+            return app.getBean(MeterRegistry.class).getMeters().stream()
+                    .map(meter -> meter.getId().getName())
+                    .filter(name -> name.matches("rollcall\\.client\\.(calls|requests).*"))
+                    .filter(name -> !name.endsWith(".histogram")) // SimpleMeterRegistry has a gauge for each bucket.
+                    .distinct()
+                    .toList();
         }
     }
 
