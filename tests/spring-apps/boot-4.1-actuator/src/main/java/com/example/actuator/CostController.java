@@ -25,7 +25,7 @@ import reactor.core.scheduler.Schedulers;
 class CostController {
     private final Map<String, Consumer<URI>> clients;
 
-    record Cost(ThreadUsage callingThreads, ThreadUsage allThreads) {}
+    record Cost(ThreadUsage callingThreads, ThreadUsage allThreads, long classes) {}
 
     CostController(
             @LoadBalanced RestTemplate balancedTemplate,
@@ -60,18 +60,19 @@ class CostController {
 
     private Cost measureCalls(String client, List<URI> urls, int count) {
         Map<Thread, ThreadUsage> start = ThreadUsage.readAllThreads();
+        long initialClasses = ManagementFactory.getClassLoadingMXBean().getTotalLoadedClassCount();
         for (int i = 0; i < count; i++) {
             urls.forEach(clients.get(client));
         }
+        long classes = ManagementFactory.getClassLoadingMXBean().getTotalLoadedClassCount() - initialClasses;
         Map<Thread, ThreadUsage> end = ThreadUsage.readAllThreads();
         Predicate<Thread> isCurrent = Thread.currentThread()::equals;
-        if (client.equals("gateway")) {
-            // The event loops make the balanced calls. The current thread only acts as the gateway's visitor.
-            return new Cost(
-                    ThreadUsage.between(start, end, thread -> thread.getName().startsWith("reactor-http")),
-                    ThreadUsage.between(start, end, isCurrent.negate()));
-        }
-        return new Cost(ThreadUsage.between(start, end, isCurrent), ThreadUsage.between(start, end, thread -> true));
+        // A gateway's event loops make the balanced calls. The current thread only acts as the gateway's visitor.
+        boolean isGateway = client.equals("gateway");
+        Predicate<Thread> isCalling = isGateway ? thread -> thread.getName().startsWith("reactor-http") : isCurrent;
+        Predicate<Thread> isCounted = isGateway ? isCurrent.negate() : thread -> true;
+        return new Cost(
+                ThreadUsage.between(start, end, isCalling), ThreadUsage.between(start, end, isCounted), classes);
     }
 
     /** Returns the bytes in use after garbage collection. */

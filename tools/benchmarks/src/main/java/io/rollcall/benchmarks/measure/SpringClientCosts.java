@@ -9,9 +9,11 @@ import io.rollcall.benchmarks.machine.Spent;
 import io.rollcall.benchmarks.machine.TemporaryFolder;
 import io.rollcall.mock.MockRegistry;
 import io.rollcall.mock.upstream.Upstream;
+import io.rollcall.mock.upstream.UpstreamInstance;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -21,15 +23,21 @@ import tools.jackson.databind.json.JsonMapper;
 
 /**
  * Compares Spring Cloud LoadBalancer with Rollcall in an application with Actuator, Prometheus and a timeout. Measures
- * the first call to each service, and the allocation that balancing adds to later calls.
+ * the first call of the process and to each service, the allocation that balancing adds to later calls, and the series.
  *
  * <p>Each load balancer runs in its own process, which measures itself. Spring Cloud LoadBalancer has a fixed instance,
  * so only Rollcall pays for registry lookups.
  */
 final class SpringClientCosts implements Experiment {
     private static final String JAR = "tests/spring-apps/boot-4.1-actuator/target/app.jar";
+    /** Sets the read timeout of RestTemplate, which has none by default. */
+    private static final List<String> JVM_OPTIONS = List.of("-Dsun.net.client.defaultReadTimeout=10000");
+
     private static final String GATEWAY = "gateway";
     private static final List<String> CLIENTS = List.of(GATEWAY, "RestTemplate", "WebClient", "Feign");
+    /** The first service of RestTemplate, which gets the cold call and the faults. */
+    private static final String FIRST_SERVICE = "s1x0";
+
     private static final int SERVICES_PER_CLIENT = 50;
     /** The calls to these services load the classes, and are not measured. */
     private static final int WARM_UP_SERVICES = 10;
@@ -44,7 +52,7 @@ final class SpringClientCosts implements Experiment {
     private static final double MAX_ADDED_KB = 25;
 
     /** The application's report on a series of calls. */
-    private record Cost(Spent callingThreads, Spent allThreads) {}
+    private record Cost(Spent callingThreads, Spent allThreads, long classes) {}
 
     /** The totals for the first calls to all measured services. */
     private record FirstCalls(Cost cost, long heapBytes, long series) {}
@@ -62,10 +70,9 @@ final class SpringClientCosts implements Experiment {
             for (String client : CLIENTS) {
                 servicesOf(client).forEach(service -> registry.add(service, instanceUrl));
             }
-            try (SpringProcess spring = SpringProcess.start(folder.path(), JAR, springOptions);
-                    SpringProcess rollcall = SpringProcess.start(folder.path(), JAR, rollcallOptions)) {
-                return compare(
-                        Application.await(spring, instanceUrl), Application.await(rollcall, instanceUrl), progress);
+            try (SpringProcess spring = SpringProcess.start(folder.path(), JVM_OPTIONS, JAR, springOptions);
+                    SpringProcess rollcall = SpringProcess.start(folder.path(), JVM_OPTIONS, JAR, rollcallOptions)) {
+                return compare(Application.await(spring, upstream), Application.await(rollcall, upstream), progress);
             }
         }
     }
@@ -89,6 +96,12 @@ final class SpringClientCosts implements Experiment {
     private static List<MeasuredValue> compare(Application spring, Application rollcall, Consumer<String> progress)
             throws IOException {
         List<MeasuredValue> values = new ArrayList<>();
+        // The very first call of a process loads the classes.
+        Cost springCost = spring.callFirstService();
+        Cost cost = rollcall.callFirstService();
+        values.add(reported("cold call, classes loaded", cost.classes, "").withBaseline(springCost.classes));
+        values.add(reported("cold call, all threads: CPU", cost.allThreads.cpuNanos() / 1e6, "ms")
+                .withBaseline(springCost.allThreads.cpuNanos() / 1e6));
         for (String client : CLIENTS) {
             progress.accept("clients: first calls with " + client);
             values.addAll(new Comparison(client, spring.measureFirstCalls(client), rollcall.measureFirstCalls(client))
@@ -104,6 +117,8 @@ final class SpringClientCosts implements Experiment {
                     rollcall.measureAddedKb(client),
                     "KB"));
         }
+        values.add(reported("RestTemplate, series after four faults", rollcall.countSeriesAfterFaults(), "")
+                .withBaseline(spring.countSeriesAfterFaults()));
         return values;
     }
 
@@ -134,10 +149,14 @@ final class SpringClientCosts implements Experiment {
         }
     }
 
-    private record Application(String url, String instanceUrl) {
-        static Application await(SpringProcess process, String instanceUrl) throws IOException, InterruptedException {
+    private record Application(String url, UpstreamInstance instance) {
+        static Application await(SpringProcess process, Upstream upstream) throws IOException, InterruptedException {
             process.awaitStart();
-            return new Application("http://127.0.0.1:" + process.awaitPort(), instanceUrl);
+            return new Application("http://127.0.0.1:" + process.awaitPort(), upstream.instance(0));
+        }
+
+        Cost callFirstService() throws IOException {
+            return call("RestTemplate", List.of("http://" + FIRST_SERVICE), 1);
         }
 
         FirstCalls measureFirstCalls(String client) throws IOException {
@@ -145,11 +164,25 @@ final class SpringClientCosts implements Experiment {
             call(client, urls.subList(0, WARM_UP_SERVICES), 1);
             // The first request to each of these endpoints creates meters and caches.
             measureHeap();
-            countSeries();
-            long initialSeries = countSeries();
+            countSeries("");
+            long initialSeries = countSeries("");
             long initialHeap = measureHeap();
             Cost cost = call(client, urls.subList(WARM_UP_SERVICES, SERVICES_PER_CLIENT), 1);
-            return new FirstCalls(cost, measureHeap() - initialHeap, countSeries() - initialSeries);
+            return new FirstCalls(cost, measureHeap() - initialHeap, countSeries("") - initialSeries);
+        }
+
+        /** Calls a service that responds with 500, 503 and 429, and then times out. Returns its number of series. */
+        long countSeriesAfterFaults() throws IOException {
+            for (int status : List.of(500, 503, 429, 200)) {
+                instance.respond(status, "");
+                instance.latency(status == 200 ? Duration.ofMinutes(1) : Duration.ZERO);
+                try {
+                    callFirstService();
+                } catch (IOException expected) {
+                    // The application responds with 500 if its call fails.
+                }
+            }
+            return countSeries(FIRST_SERVICE);
         }
 
         /** Returns how much more all threads allocate for a balanced call than for a direct call. */
@@ -162,7 +195,7 @@ final class SpringClientCosts implements Experiment {
             Cost balancedCost = call(client, serviceUrls(client).subList(0, 1), count);
             Cost directCost = client.equals(GATEWAY)
                     ? call(client, List.of(url + "/direct"), count)
-                    : call("direct-" + client, List.of(instanceUrl), count);
+                    : call("direct-" + client, List.of(instance.uri().toString()), count);
             return balancedCost.allThreads.bytes() - directCost.allThreads.bytes();
         }
 
@@ -180,10 +213,11 @@ final class SpringClientCosts implements Experiment {
             return Long.parseLong(get("/heap"));
         }
 
-        private long countSeries() throws IOException {
+        /** Returns the number of series whose name or labels contain {@code text}. */
+        private long countSeries(String text) throws IOException {
             return get("/actuator/prometheus")
                     .lines()
-                    .filter(line -> !line.startsWith("#"))
+                    .filter(line -> !line.startsWith("#") && line.contains(text))
                     .count();
         }
 
