@@ -9,14 +9,14 @@ body:
     id: what
     attributes:
       label: What happens, and what should happen
-      description: Include log messages and stack traces. `explain()` or `./rollcall explain` shows why an instance was selected or skipped.
+      description: Include log messages and stack traces. `explain()` or `rollcall explain` shows why an instance was selected or skipped.
     validations:
       required: true
   - type: textarea
     id: reproduce
     attributes:
       label: How to reproduce it
-      description: Preferably a test with `MockRegistry`, or `./rollcall` commands.
+      description: Preferably a test with `MockRegistry`, or `rollcall` commands.
     validations:
       required: true
   - type: input

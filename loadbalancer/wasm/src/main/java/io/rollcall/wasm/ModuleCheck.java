@@ -16,7 +16,7 @@ import java.util.stream.IntStream;
 
 /**
  * The result of testing a module before deployment. The check loads the module like a service does, and runs it with 1
- * to 1,000 instances. Use this class to test a custom strategy. {@code ./rollcall wasm check FILE} prints the same
+ * to 1,000 instances. Use this class to test a custom strategy. {@code rollcall wasm check FILE} prints the same
  * result.
  *
  * <pre>{@code

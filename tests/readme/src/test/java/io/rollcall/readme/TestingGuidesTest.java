@@ -220,7 +220,8 @@ class TestingGuidesTest {
                 folder.resolve("rollcall.yaml"),
                 "services: {user-service: [{ip: 10.0.0.1, port: 80}, {ip: 10.0.0.2, port: 80}]}");
 
-        assertServesTwoUsers(guide.findBlock("./rollcall registry").replace("./rollcall", "java io.rollcall.cli.Main"));
+        assertServesTwoUsers(guide.findBlock("rollcall registry")
+                .replace("rollcall registry", "java io.rollcall.cli.Main registry"));
 
         assertThat(folder.resolve("data")).isDirectory();
         assertThat(folder.resolve("access.log")).exists();

@@ -40,7 +40,7 @@ import picocli.CommandLine.ScopeType;
         sortOptions = false,
         usageHelpAutoWidth = true,
         footer = {
-            "",
+            "%nOnly in Rollcall's repository, with ./rollcall:",
             "  bench, measure   Benchmark the load balancer, end-to-end calls and registries.",
             "  simulate, soak   Simulate deployments, or run a soak test with random faults.",
             "",

@@ -80,7 +80,7 @@ class ChangingRegistryPageTest {
 
     /** Returns the arguments of a command on the page, with the addresses of the test's servers. */
     private String[] findArguments(String command) throws IOException {
-        return find("(?m)^\\./rollcall (" + command + " [^|\n]*)")
+        return find("(?m)^rollcall (" + command + " [^|\n]*)")
                 .replace("eureka://10.0.0.5:8761", eurekaUrl)
                 .replace("consul://127.0.0.1:8500", consulUrl)
                 .split(" +");

@@ -83,6 +83,7 @@ class WasmPageTest {
         ProcessBuilder bash = new ProcessBuilder("bash", "-c", commands + "\necho exit $?")
                 .directory(clone.toFile())
                 .redirectErrorStream(true);
+        bash.environment().put("PATH", clone + ":" + System.getenv("PATH"));
         bash.environment().put("npm_config_prefer_offline", "true");
         bash.environment().put("NODE_OPTIONS", QUICK_START);
         return new String(bash.start().getInputStream().readAllBytes(), StandardCharsets.UTF_8);
