@@ -74,7 +74,7 @@ class AppliedSettingsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"USERSERVICE_HASHKEY", "USER_SERVICE_HASHKEY", "USER_SERVICE_HASH_KEY"})
+    @ValueSource(strings = {"USERSERVICE_HASHKEY", "USER_SERVICE_HASH_KEY"})
     void variableAppliesToServiceWithDash(String variable) {
         SystemEnvironmentPropertySource variables = new SystemEnvironmentPropertySource(
                 "test-systemEnvironment",

@@ -14,7 +14,7 @@ import org.springframework.core.Ordered;
  * @hidden
  */
 @Internal
-public final class FeignClientCapability implements Capability, Ordered {
+public class FeignClientCapability implements Capability, Ordered {
     private final FeignClientReplacement replacement;
 
     FeignClientCapability(FeignClientReplacement replacement) {
