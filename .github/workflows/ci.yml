@@ -35,6 +35,8 @@ jobs:
       - name: Tools
         run: apt-get -qq update && apt-get -qq install -y --no-install-recommends ca-certificates git maven npm procps
       - uses: actions/checkout@v6
+        with:
+          fetch-depth: 0 # .ci/new-files compares with an old commit.
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
