@@ -26,7 +26,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -52,7 +51,6 @@ class AllowedInstancesTest {
     }
 
     @Test
-    @Tag("F43")
     void excludesInstancesOutsideAllowedNetworks() {
         PushedSnapshots pushes = new PushedSnapshots();
         try (Rollcall owner = LongTimeouts.connect(registry.uri());
@@ -81,7 +79,6 @@ class AllowedInstancesTest {
     }
 
     @Test
-    @Tag("F43")
     void checksHostNameBeforeAnotherClientResolvesIt() throws IOException {
         CallRequest post = CallRequest.http("POST", "/orders");
         List<String> hosts = new CopyOnWriteArrayList<>();
@@ -104,7 +101,6 @@ class AllowedInstancesTest {
     }
 
     @Test
-    @Tag("F43")
     void allowsLinkLocalAddressOnlyIfListed() {
         stubInstanceList("{\"instanceId\":\"a\",\"ip\":\"169.254.169.254\",\"port\":80,\"status\":\"UP\"}");
         try (Rollcall caller = builder().build();
@@ -123,7 +119,6 @@ class AllowedInstancesTest {
     }
 
     @Test
-    @Tag("F43")
     void illegalEntriesAreExplained() {
         stubInstanceList("{\"instanceId\":\"a\",\"ip\":\"0.0.0.0\",\"port\":80,\"status\":\"UP\"},"
                 + "{\"instanceId\":\"b\\u0000/\",\"ip\":\"10.0.0.1\",\"port\":0,\"status\":\"UP\"},"
@@ -144,7 +139,6 @@ class AllowedInstancesTest {
     }
 
     @Test
-    @Tag("F43")
     void limitsNumberOfRejectedEntries() {
         stubInstanceList(
                 "{},".repeat(1_000) + "{\"instanceId\":\"c\",\"ip\":\"10.0.0.1\",\"port\":80,\"status\":\"UP\"}");
@@ -155,7 +149,6 @@ class AllowedInstancesTest {
     }
 
     @Test
-    @Tag("F43")
     void storedInstancesAreChecked(@TempDir Path directory) {
         stubInstanceList("{\"instanceId\":\"in\",\"ip\":\"10.0.0.1\",\"port\":80,\"status\":\"UP\"},"
                 + "{\"instanceId\":\"out\",\"ip\":\"192.0.2.1\",\"port\":80,\"status\":\"UP\"}");
@@ -179,7 +172,6 @@ class AllowedInstancesTest {
     }
 
     @Test
-    @Tag("F43")
     void ownAddressIsChecked() {
         try (Rollcall owner = builder().build()) {
             assertThatIllegalArgumentException()

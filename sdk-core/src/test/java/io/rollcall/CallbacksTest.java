@@ -37,7 +37,6 @@ import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -58,7 +57,6 @@ class CallbacksTest {
     }
 
     @Test
-    @Tag("F11")
     void hangingStagesDelayNoHeartbeat() {
         Rollcall rollcall = connect(new RollcallListener() {});
         CountDownLatch callbacksBlocked = new CountDownLatch(2);

@@ -29,7 +29,6 @@ import okhttp3.OkHttpClient;
 import okhttp3.Request;
 import okhttp3.Response;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -70,7 +69,6 @@ class ClosingTest {
     }
 
     @ParameterizedTest(name = "calls go on while the process ends, and new ones are made: {0}")
-    @Tag("F62")
     @EnumSource(Client.class)
     void closeWaitsForCallsInFlight(Client client) throws Exception {
         Rollcall rollcall = connect(AWAIT_TIMEOUT);
@@ -89,7 +87,6 @@ class ClosingTest {
     }
 
     @Test
-    @Tag("F62")
     void deliversJdkClientResponseAfterClientThreadsExit() {
         Rollcall rollcall = connect(AWAIT_TIMEOUT);
         Executor executor = rollcall.javaHttpClient().executor().orElseThrow();
@@ -149,8 +146,8 @@ class ClosingTest {
         assertThat(call).failsWithin(AWAIT_TIMEOUT);
     }
 
+    /** Fault: The thread that calls {@code close()} is interrupted, and the instances stay registered (samza#519). */
     @Test
-    @Tag("F63")
     void interruptedCloseReturnsImmediatelyAndStillDeregisters() {
         Rollcall rollcall = LongTimeouts.connect(registry.uri());
         Registration registration = rollcall.register(

@@ -56,7 +56,6 @@ class RegistrationChecksOnSocketsTest {
     }
 
     @Test
-    @Tag("F11")
     @Tag("extended")
     void hungChecksAffectOnlyTheirService() {
         Registration users = register("users", options -> options.healthCheck("ldap", HealthCheck.isTrue(() -> true)));

@@ -96,8 +96,8 @@ class RollcallTest {
         }
     }
 
+    /** Fault: In a container with 0.2 CPUs, the first call fails because the lookup times out. */
     @Test
-    @Tag("F78")
     void firstCallWaitsForSlowLookup() {
         connect().register(instance("u-1")).awaitUp(AWAIT_TIMEOUT);
         Duration lookupDelay = Duration.ofMillis(2_100);
@@ -138,7 +138,6 @@ class RollcallTest {
     }
 
     @Test
-    @Tag("F11")
     @Tag("extended")
     void hangingListenersDelayNoHeartbeat() {
         MockRegistry fastRegistry = startRegistry(MockRegistry.builder()
@@ -167,8 +166,6 @@ class RollcallTest {
     }
 
     @Test
-    @Tag("F26")
-    @Tag("F32")
     void noCallFailsWhileInstancesAndTheRegistryDie() throws IOException {
         HttpInstance victim = startInstance("u-1");
         Rollcall provider = connect();
@@ -187,8 +184,6 @@ class RollcallTest {
     }
 
     @Test
-    @Tag("F08")
-    @Tag("F12")
     void losesNoInstanceOrCallWhenRegistryRestartsEmpty() throws Exception {
         MockRegistry fastRegistry = startRegistry(MockRegistry.builder()
                 .refreshCallers(false)
@@ -285,8 +280,8 @@ class RollcallTest {
                 .hasMessageContaining("a/b");
     }
 
+    /** Fault: {@code close()} leaks threads and sockets (eureka#872). */
     @Test
-    @Tag("F24")
     void closeStopsEveryThread() {
         StartedThreads threads = new StartedThreads();
         threads.runTracked(() -> registerCallAndClose(threads));

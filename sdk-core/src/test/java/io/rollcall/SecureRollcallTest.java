@@ -24,7 +24,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -70,7 +69,6 @@ class SecureRollcallTest {
     }
 
     @Test
-    @Tag("F34")
     void startsFromDiskSnapshotIfRegistryIsDown() {
         Rollcall provider = LongTimeouts.connect(registry.uri());
         provider.register(instance("u-1"));

@@ -99,7 +99,6 @@ class UnusablePushesOnSocketsTest {
     }
 
     @Test
-    @Tag("F37")
     @Tag("extended")
     void unusableEventsDoNotAffectOtherServices() {
         RollcallListener listener = new InstrumentationListener() {

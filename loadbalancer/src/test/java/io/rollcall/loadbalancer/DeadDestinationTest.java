@@ -30,7 +30,6 @@ import java.util.Set;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests calls whose route destination or preferred zone does not respond. */
@@ -45,8 +44,11 @@ class DeadDestinationTest {
     private final List<PanicEvent> panics = new ArrayList<>();
     private final Map<String, Integer> attempts = new HashMap<>();
 
+    /**
+     * Fault: Calls keep going to a dead destination or a dead preferred zone, although a fallback is healthy
+     * (envoy#34798, istio#46240, spring-cloud-netflix#2189).
+     */
     @Test
-    @Tag("F45")
     void usesFallbackIfDestinationIsDead() {
         LoadBalancer balancer = balancer(Route.to(version("2.x")).orElse(version("1.x")), BOTH_VERSIONS);
 
@@ -56,7 +58,6 @@ class DeadDestinationTest {
     }
 
     @Test
-    @Tag("F45")
     void usesFallbackWithoutRetryAfterEjection() {
         LoadBalancer balancer = balancer(Route.to(version("2.x")).orElse(version("1.x")), BOTH_VERSIONS);
 
@@ -77,7 +78,6 @@ class DeadDestinationTest {
     }
 
     @Test
-    @Tag("F45")
     void movesShareOfDeadSplitDestinationToLiveDestination() {
         ServiceInstance v1 = V1_INSTANCES.get(0);
         LoadBalancer balancer =
@@ -87,7 +87,6 @@ class DeadDestinationTest {
     }
 
     @Test
-    @Tag("F45")
     void movesStickyUsersOfDeadDestination() {
         Route stickyRoute =
                 Route.split().add(50, version("1.x")).add(50, version("2.x")).stickyBy("user-id");
@@ -98,7 +97,6 @@ class DeadDestinationTest {
     }
 
     @Test
-    @Tag("F45")
     void movesOnlyUsersOfDeadDestination() {
         Route stickyRoute = Route.split()
                 .add(30, version("1.x"))
@@ -124,7 +122,6 @@ class DeadDestinationTest {
     }
 
     @Test
-    @Tag("F45")
     void retriesOnFallback() {
         LoadBalancer balancer = Balancers.of(
                 ServicePolicy.builder()
@@ -138,7 +135,6 @@ class DeadDestinationTest {
     }
 
     @Test
-    @Tag("F45")
     void retriesOnNextRouteAndThenOnAnyInstance() {
         List<ServiceInstance> fleet = List.of(
                 V2, V1_INSTANCES.get(0), Fleet.instance("v3").version("3.0.0").build());
@@ -154,7 +150,6 @@ class DeadDestinationTest {
     }
 
     @Test
-    @Tag("F45")
     void strictRouteNeverLeavesItsDestination() {
         LoadBalancer balancer = balancer(Route.to(version("2.x")).strict(), BOTH_VERSIONS);
 
@@ -164,7 +159,6 @@ class DeadDestinationTest {
     }
 
     @Test
-    @Tag("F45")
     void usesFallbacksOfStrictRoute() {
         Route strictRoute = Route.split()
                 .add(50, version("2.x"))
@@ -237,7 +231,6 @@ class DeadDestinationTest {
     }
 
     @Test
-    @Tag("F45")
     void deadCanaryAffectsOnlyItsShare() {
         LoadBalancer balancer = Balancers.of(
                 ServicePolicy.builder()
@@ -251,7 +244,6 @@ class DeadDestinationTest {
     }
 
     @Test
-    @Tag("F45")
     void usesEjectedInstancesOnlyIfNoDestinationIsHealthy() {
         LoadBalancer balancer = balancer(Route.to(version("2.x")).orElse(version("1.x")), BOTH_VERSIONS);
         eject(balancer, "v2");
@@ -266,7 +258,6 @@ class DeadDestinationTest {
     }
 
     @Test
-    @Tag("F45")
     void leavesDeadPreferredZone() {
         List<ServiceInstance> fleet =
                 append(Fleet.inZone("b", 2), Fleet.inZone("a", 1).get(0));
@@ -281,7 +272,6 @@ class DeadDestinationTest {
     }
 
     @Test
-    @Tag("F45")
     void leavesUnhealthyPreferredZoneInPanicMode() {
         List<ServiceInstance> fleet =
                 append(Fleet.inZone("a", 3), Fleet.inZone("b", 1).get(0));
@@ -298,7 +288,6 @@ class DeadDestinationTest {
     }
 
     @Test
-    @Tag("F45")
     void explainNamesSkippedDestination() {
         LoadBalancer balancer = balancer(Route.to(version("2.x")).orElse(version("1.x")), BOTH_VERSIONS);
         eject(balancer, "v2");
@@ -309,7 +298,6 @@ class DeadDestinationTest {
     }
 
     @Test
-    @Tag("F45")
     void explainNamesSkippedRoute() {
         LoadBalancer balancer = balancer(Route.to(version("2.x")), BOTH_VERSIONS);
         eject(balancer, "v2");
@@ -320,7 +308,6 @@ class DeadDestinationTest {
     }
 
     @Test
-    @Tag("F45")
     void failsIfStrictRouteHasNoInstance() {
         LoadBalancer balancer = balancer(Route.to(version("9.x")).strict(), BOTH_VERSIONS);
 

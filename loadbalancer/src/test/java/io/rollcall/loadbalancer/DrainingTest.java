@@ -12,7 +12,6 @@ import io.rollcall.model.InstanceStatus;
 import io.rollcall.model.RequestContext;
 import io.rollcall.model.ServiceInstance;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests selection when only draining and starting instances are left. */
@@ -26,8 +25,8 @@ class DrainingTest {
     private static final ServiceInstance UP =
             Fleet.instance("up").version("1.0.0").build();
 
+    /** Fault: Calls fail when only draining instances remain, although those instances can still respond (KEP-1669). */
     @Test
-    @Tag("F53")
     void usesDrainingInstanceIfNoneIsUp() {
         LoadBalancer balancer = Balancers.of(ServicePolicy.builder(), List.of(DRAINING, STARTING));
 
@@ -38,7 +37,6 @@ class DrainingTest {
     }
 
     @Test
-    @Tag("F53")
     void prefersUpInstanceToDrainingInstance() {
         LoadBalancer balancer = Balancers.of(ServicePolicy.builder(), List.of(DRAINING, UP));
 
@@ -46,7 +44,6 @@ class DrainingTest {
     }
 
     @Test
-    @Tag("F53")
     void stopsUsingDrainingInstancesOnceOneIsUp() {
         LoadBalancer balancer = Balancers.of(ServicePolicy.builder(), List.of(DRAINING, STARTING));
 
@@ -57,7 +54,6 @@ class DrainingTest {
     }
 
     @Test
-    @Tag("F53")
     void prefersOtherDestinationToDrainingInstance() {
         Route route = Route.to(version("2.x"));
 
@@ -72,7 +68,6 @@ class DrainingTest {
     }
 
     @Test
-    @Tag("F53")
     void policyCanDisableUseOfDrainingInstances() {
         LoadBalancer balancer = Balancers.of(ServicePolicy.builder().drainingAsLastResort(false), List.of(DRAINING));
 
@@ -82,7 +77,6 @@ class DrainingTest {
     }
 
     @Test
-    @Tag("F53")
     void skipsDrainingInstanceWithWeightZero() {
         LoadBalancer balancer = Balancers.of(
                 ServicePolicy.builder(), List.of(DRAINING.toBuilder().weight(0).build()));

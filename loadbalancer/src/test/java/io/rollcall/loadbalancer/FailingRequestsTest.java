@@ -18,7 +18,6 @@ import java.util.function.BiConsumer;
 import java.util.function.BiPredicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -34,7 +33,12 @@ class FailingRequestsTest {
     private int attempts;
     private int successes;
 
-    /** {@code #} stands for an id and {@code @} for a name that changes with each request. */
+    /**
+     * {@code #} stands for an id and {@code @} for a name that changes with each request.
+     *
+     * <p>Fault: One path fails on every instance, and its retries exhaust the retry budget of all other calls. In a
+     * chain of services, retries multiply until a busy service gets 10 requests for each user request.
+     */
     @ParameterizedTest
     @CsvSource({
         "GET /users, GET /report",
@@ -49,7 +53,6 @@ class FailingRequestsTest {
         "GET /users/@ x-tenant=1, GET /users/@ x-tenant=7",
         "GET /users/# x-tenant=7 | GET /report/# x-tenant=1, GET /report/# x-tenant=7"
     })
-    @Tag("F89")
     void suppressesRetriesOfRequestThatFailsEverywhere(String healthyRequests, String brokenRequest) {
         String[] descriptions = healthyRequests.split(" \\| ");
         int brokenAttempts = 0;

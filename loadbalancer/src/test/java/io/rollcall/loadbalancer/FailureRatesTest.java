@@ -20,9 +20,13 @@ class FailureRatesTest {
     private final Randomness random = Randomness.seeded(7);
     private SimulatedService service = new SimulatedService(2, "least-request");
 
+    /**
+     * Fault: Outlier detection that is designed for large fleets misjudges small fleets. It keeps an instance that
+     * fails 67% of its calls, or ejects an instance for a fault that all instances share. An instance that has
+     * recovered can also block the next ejection.
+     */
     @ParameterizedTest(name = "{0} instances, {1} calls/s")
     @CsvSource({"2, 120", "3, 120", "4, 120", "5, 120", "10, 120", "2, 12", "3, 12", "4, 12", "3, 2000"})
-    @Tag("F57")
     void ejectsInstanceThatFailsTwoOfThreeCalls(int instances, int callsPerSecond) {
         int failures = countFailuresInOneMinute(
                 instances, callsPerSecond, (instance, call) -> instance.equals("i0") && call % 3 != 0);
@@ -33,7 +37,6 @@ class FailureRatesTest {
 
     @ParameterizedTest(name = "{0} instances")
     @ValueSource(ints = {2, 3, 4, 10})
-    @Tag("F57")
     @Tag("extended")
     void ejectsNoInstanceIfAllFailEqually(int instances) {
         for (double share : new double[] {0.01, 0.1, 0.3, 0.5, 0.9}) {
@@ -46,7 +49,6 @@ class FailureRatesTest {
 
     @ParameterizedTest(name = "{0} instances")
     @ValueSource(ints = {2, 3, 4})
-    @Tag("F57")
     void keepsInstanceWithSlightlyHigherFailureRate(int instances) {
         countFailuresInOneMinute(
                 instances, 500, (instance, call) -> random.nextDouble() < (instance.equals("i0") ? 0.02 : 0.01));
@@ -56,7 +58,6 @@ class FailureRatesTest {
 
     @ParameterizedTest(name = "{0} instances")
     @ValueSource(ints = {2, 3, 4, 10})
-    @Tag("F57")
     void ejectsNoInstanceAfterSharedDependencyFails(int instances) {
         countFailuresInOneMinute(instances, 500, (instance, call) -> elapsedPeriods() / 2 == 1);
 
@@ -65,7 +66,6 @@ class FailureRatesTest {
 
     @ParameterizedTest(name = "{0} instances, {1} calls/s")
     @CsvSource({"2, 100", "3, 100", "5, 100", "10, 100", "3, 5", "3, 1000"})
-    @Tag("F57")
     void movesEjectionWhenErrorsMoveToAnotherInstance(int instances, int callsPerSecond) {
         int failures = countFailuresInOneMinute(
                 instances, callsPerSecond, (instance, call) -> instance.equals("i" + elapsedPeriods() % 2));
@@ -76,7 +76,6 @@ class FailureRatesTest {
 
     @ParameterizedTest(name = "{1} of {0} instances")
     @CsvSource({"3, 2", "5, 2", "10, 9", "200, 100"})
-    @Tag("F57")
     @Tag("extended")
     void avoidsAnyNumberOfFailingInstances(int instances, int failingInstances) {
         int callsPerSecond = 30 * instances;
@@ -90,7 +89,6 @@ class FailureRatesTest {
     }
 
     @Test
-    @Tag("F57")
     void doesNotAlternateEjectionsOfEquallyFailingInstances() {
         for (int call = 0; call < 1_000; call++) {
             service.advanceTime(0.01);

@@ -26,7 +26,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -179,8 +178,11 @@ class OutlierDetectionTest {
                         "left out: i1 ejected for 23 s (2 of its last 2 calls failed, against 0% at the other instances)");
     }
 
+    /**
+     * Fault: Ejections remain after the policy changes, slow responses count as connection failures, or a host is
+     * penalized because one of its two addresses is dead (gRFC A50, envoy#41985, nighthawk#613).
+     */
     @Test
-    @Tag("F49")
     void endsEjectionsWhenOutlierDetectionIsDisabled() {
         LoadBalancer balancer = balancer(4, defaults -> {});
         reportOutcomes(balancer, "i0", Outcome.SERVER_ERROR, 4);
@@ -194,7 +196,6 @@ class OutlierDetectionTest {
     }
 
     @Test
-    @Tag("F49")
     void shortensEjectionsWhenPolicyChanges() {
         LoadBalancer balancer = balancer(4, defaults -> {});
         reportOutcomes(balancer, "i0", Outcome.SERVER_ERROR, 4);
@@ -209,7 +210,6 @@ class OutlierDetectionTest {
     }
 
     @Test
-    @Tag("F49")
     void restoresInstancesWhenMaxEjectedIsLowered() {
         LoadBalancer balancer = balancer(10, defaults -> {});
         reportUntilEjected(balancer, "i0");
@@ -223,7 +223,6 @@ class OutlierDetectionTest {
     }
 
     @Test
-    @Tag("F49")
     void keepsManualEjectionWhenOutlierDetectionIsDisabled() {
         LoadBalancer balancer = balancer(4, defaults -> {});
         Selection selection = balancer.select(RequestContext.empty());

@@ -13,7 +13,6 @@ import io.rollcall.model.ServiceInstance;
 import java.util.List;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -82,7 +81,6 @@ class SplitTest {
     }
 
     @Test
-    @Tag("F30")
     void keepsSharesExactAcrossUpdates() {
         LoadBalancer balancer = balancer(split(90, 10));
         int[] counts = new int[2];

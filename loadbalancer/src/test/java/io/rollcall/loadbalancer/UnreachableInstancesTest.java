@@ -28,7 +28,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -52,7 +51,6 @@ class UnreachableInstancesTest {
 
     @ParameterizedTest(name = "{0}, {1} of 10")
     @MethodSource("strategiesAndDeadCounts")
-    @Tag("F55")
     void skipsInstanceAfterOneRefusedConnection(String strategy, int count) {
         LoadBalancer balancer = balancer(10, ServicePolicy.builder().strategy(strategy));
         killInstances(count);
@@ -64,7 +62,6 @@ class UnreachableInstancesTest {
     }
 
     @Test
-    @Tag("F55")
     void usesAllInstancesIfAllRefuseConnections() {
         LoadBalancer balancer = balancer(4, roundRobin());
         killInstances(4);
@@ -76,7 +73,6 @@ class UnreachableInstancesTest {
     }
 
     @Test
-    @Tag("F55")
     void restoresAllInstancesWhenNetworkRecovers() {
         LoadBalancer balancer = balancer(4, roundRobin());
         killInstances(4);
@@ -122,7 +118,6 @@ class UnreachableInstancesTest {
     }
 
     @Test
-    @Tag("F55")
     void restoresInstanceWhenProbeConnects() {
         LoadBalancer balancer = balancer(4, roundRobin());
         killInstances(2);
@@ -142,7 +137,6 @@ class UnreachableInstancesTest {
     }
 
     @Test
-    @Tag("F55")
     void resetsStateOfRestoredInstance() {
         LoadBalancer balancer = balancer(2, ServicePolicy.builder().strategy("peak-ewma"));
         killInstances(1);
@@ -157,7 +151,6 @@ class UnreachableInstancesTest {
     }
 
     @Test
-    @Tag("F55")
     void appliesEjectionLimitOnlyToReachableInstances() {
         LoadBalancer balancer = balancer(10, roundRobin());
         killInstances(5);
@@ -174,7 +167,6 @@ class UnreachableInstancesTest {
     }
 
     @Test
-    @Tag("F55")
     void prefersEjectedInstanceToUnreachableInstances() {
         LoadBalancer balancer = balancer(3, roundRobin());
         balancer.select(RequestContext.empty(), Fleet.of(3).get(2))
@@ -188,7 +180,6 @@ class UnreachableInstancesTest {
     }
 
     @Test
-    @Tag("F55")
     void prefersDrainingInstanceToUnreachableInstances() {
         LoadBalancer balancer = balancer(2, roundRobin());
         List<ServiceInstance> fleet = new ArrayList<>(Fleet.of(2));
@@ -202,7 +193,6 @@ class UnreachableInstancesTest {
     }
 
     @Test
-    @Tag("F55")
     void usesFallbackIfDestinationRefusesConnections() {
         LoadBalancer balancer =
                 balancer(0, roundRobin().route(Route.to(version("2.x")).orElse(version("1.x"))));
@@ -218,7 +208,6 @@ class UnreachableInstancesTest {
     }
 
     @Test
-    @Tag("F55")
     void keepsUnreachableInstanceWithoutOutlierDetection() {
         LoadBalancer balancer = balancer(4, roundRobin().outlierDetection(OutlierDetection.disabled()));
         killInstances(3);
@@ -228,7 +217,6 @@ class UnreachableInstancesTest {
     }
 
     @Test
-    @Tag("F55")
     void restoresInstanceWhenOutlierDetectionIsDisabled() {
         LoadBalancer balancer = balancer(4, roundRobin());
         killInstances(1);

@@ -50,7 +50,6 @@ class UpdateTest {
     }
 
     @Test
-    @Tag("F28")
     void resetsStatisticsForNewProcessOrAddress() {
         assertThat(statsAfter(b -> b.generation(2))).isEqualTo("cost unknown, 0 in flight");
         assertThat(statsAfter(b -> b.port(9090))).isEqualTo("cost unknown, 0 in flight");
@@ -58,7 +57,6 @@ class UpdateTest {
     }
 
     @Test
-    @Tag("F28")
     void callsNewAddressAfterRestart() {
         LoadBalancer balancer = Balancers.of(ServicePolicy.builder(), List.of(INSTANCE));
         ServiceInstance restartedInstance =
@@ -69,7 +67,6 @@ class UpdateTest {
     }
 
     @Test
-    @Tag("F27")
     void exposesChangedMetadata() {
         LoadBalancer balancer = Balancers.of(ServicePolicy.builder(), List.of(INSTANCE));
         balancer.update(List.of(INSTANCE.toBuilder().metadata("tag", "new").build()));
@@ -99,9 +96,9 @@ class UpdateTest {
         assertThat(balancer.explain(ANY).candidates()).allMatch(c -> c.stats().equals("cost unknown, 0 in flight"));
     }
 
+    /** Fault: Memory use grows with every instance that the client has ever seen. */
     @ParameterizedTest
     @MethodSource("strategies")
-    @Tag("F29")
     @Tag("extended")
     void retainsNoStateOfRemovedInstances(String strategy) {
         LoadBalancer balancer = Balancers.of(Strategies.named(strategy), List.of());

@@ -44,8 +44,10 @@ class ValidPolicyTest {
                 .toList();
     }
 
+    /**
+     * Fault: A weight of 0 causes a division by zero, or causes the update to be dropped (istio#59666, envoy#19526).
+     */
     @Seeds(400)
-    @Tag("F48")
     @Tag("extended")
     void compilesEveryValidPolicy(Seeds.Generator generator) {
         List<String> names = List.copyOf(Strategies.names());
@@ -97,7 +99,6 @@ class ValidPolicyTest {
 
     @ParameterizedTest
     @MethodSource("strategies")
-    @Tag("F48")
     void selectsOnlyInstanceDespiteZeroSlowStartShare(String strategy) {
         LoadBalancer balancer = balancer(policyWithZeroMinShare(strategy));
         balancer.update(List.of(Fleet.instance("old").build()));
@@ -109,7 +110,6 @@ class ValidPolicyTest {
 
     @ParameterizedTest
     @MethodSource("strategies")
-    @Tag("F48")
     void startsNewInstanceAtZeroShareIfOthersExist(String strategy) {
         LoadBalancer balancer = balancer(policyWithZeroMinShare(strategy));
         balancer.update(List.of(Fleet.instance("old").build()));
@@ -125,7 +125,6 @@ class ValidPolicyTest {
     }
 
     @Test
-    @Tag("F48")
     void fallsBackToRandomIfStrategyFails() {
         LoadBalancer balancer =
                 balancer(ServicePolicy.builder().strategy(new FailingStrategy()).build());

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvFileSource;
 
@@ -14,8 +13,11 @@ import org.junit.jupiter.params.provider.CsvFileSource;
 class InstanceLimitsTest {
     private static final Pattern ESCAPE = Pattern.compile("<U\\+([0-9A-F]+)>|<(.)\\*([0-9]+)>|<empty>");
 
+    /**
+     * Fault: An instance registers the address of a cloud metadata service, or an address that different resolvers
+     * parse differently.
+     */
     @ParameterizedTest(name = "{0} {1}: {2}, {4}")
-    @Tag("F43")
     @CsvFileSource(
             files = "../mock-registry/contract/instance-limits.csv",
             delimiter = '|',

@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -153,7 +152,6 @@ class ServiceInstanceTest {
     }
 
     @Test
-    @Tag("F37")
     void doesNotStoreRejectedEntry() {
         ServiceInstance.Builder builder = users();
         for (int i = 0; i < 64; i++) {
@@ -189,7 +187,6 @@ class ServiceInstanceTest {
 
     @ParameterizedTest
     @MethodSource("changes")
-    @Tag("F27")
     void equalsDetectsAnyChange(UnaryOperator<ServiceInstance.Builder> change) {
         ServiceInstance original = users().metadata("tag", "a").build();
 

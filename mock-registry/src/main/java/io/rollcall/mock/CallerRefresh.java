@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Passes instance lists directly to the registry's {@code Rollcall} clients in this JVM, without HTTP. This class uses
- * reflection because the mock registry does not depend on the SDK (see ADR 7). Thread-safe.
+ * reflection because the mock registry does not depend on the SDK (see docs/project/decisions.md). Thread-safe.
  */
 final class CallerRefresh {
     private static final @Nullable Method REFRESH_ALL = findRefreshMethod();

@@ -19,11 +19,10 @@ info:
 
     **Not known yet.** A registry, such as a relay, may get instances from an upstream registry. Until the upstream registry has
     reported a service, a query for that service returns status 202 instead of an empty list. If the upstream registry does not
-    respond, the query returns status 424. Event streams omit the service until its instances are known. Registries before version
-    1.3 return an empty list.
+    respond, the query returns status 424. Event streams omit the service until its instances are known.
 
     **Compression.** If the client sends `Accept-Encoding: gzip`, the registry compresses event streams and lists of five or more
-    instances. Registries before version 1.2 never compress.
+    instances.
 
     **Leases.** The registry removes an instance `ttlMillis` after its last heartbeat. If the registry's process was paused, every
     lease is extended to one full TTL.
@@ -38,6 +37,24 @@ info:
     clock that ran ahead produces a generation that is too high. When the registry rejects a registration, the `registered` field
     therefore gives the generation and age of the current owner. If the owner's registration is older than the rejected process,
     that process is the successor and may retry with a higher generation.
+
+    **Limits.** Besides the limits in the command line's reference, the mock registry and the relay have these:
+
+    | Resource | Limit | When exceeded |
+    |---|---|---|
+    | request line and headers | 256 KiB, 200 header lines, `requestTimeout` (30 s) | 400, and the connection is closed |
+    | slow readers | at least 64 KiB/s after `requestTimeout`; for event streams, some progress every `streamStallTimeout` (30 s) | The connection is closed. |
+    | connections without a complete request | half of the connection limit, and one per 64 KiB of heap | The longest-waiting connection is closed. |
+    | memory for incomplete requests | 7.5% of the heap | The longest-waiting connection is closed. |
+    | idle time of a connection | 2 min | The connection is closed. |
+    | records of removed instances | 32 per service and 20,000 in total, kept for 2 lease durations | The oldest records are evicted. |
+    | unread responses and events | 15% of the heap | The slowest connection is closed, or 429. |
+    | open web UI pages | 16 | 503 |
+    | unwritten access log lines | 2,000 | Lines are dropped, and their count is logged. |
+    | recorded requests (`requests()`) | 10,000 (`journalSize`), 8 MiB, and an estimated 1/64 of the heap | The oldest requests are evicted. |
+    | XML from other registries' clients | 16 levels, with no DTD or custom entities | 400 |
+    | lists of all instances for those clients | 32 MiB, and 1/16 of the heap | 507 |
+    | blocking queries of those clients | as many as event streams, with up to 8 KiB of headers | The registry responds immediately. |
 servers:
   - url: /
   - url: /relayed
@@ -104,7 +121,7 @@ paths:
       summary: Extends the leases of several instances to one TTL from now.
       description: >-
         This request does not change any status. A request without a body renews the instances that the previous request for the
-        same group listed. Version 1.0 registries do not have this endpoint.
+        same group listed.
       parameters:
         - name: group
           in: query
@@ -254,8 +271,7 @@ paths:
 
         **Changes.** With `changes=true`, the registry may also send events named `changes`, whose data is one `Changes` object.
         That object describes the difference from the service's previous event, whose revision is given in `since`. The first
-        event for a service is always a snapshot. The registry also sends a snapshot if there are too many changes. Version 1.0
-        registries ignore the parameter.
+        event for a service is always a snapshot. The registry also sends a snapshot if there are too many changes.
 
         The registry sends the comment `: beat` every few seconds, so that clients can distinguish an idle stream from a dead
         connection. If a client stops reading for too long, the registry closes the connection.
@@ -353,7 +369,7 @@ components:
       schema: {type: string, minLength: 1}
     ETag:
       description: >-
-        A strong ETag that is unique to the incarnation and the service's revision. Since version 1.1, the format is
+        A strong ETag that is unique to the incarnation and the service's revision. The format is
         `"incarnation-revision"`, so clients can derive the ETag from a pushed snapshot.
       required: true
       schema: {type: string, pattern: '^"[^"]+"$'}

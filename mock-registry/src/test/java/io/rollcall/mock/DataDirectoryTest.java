@@ -19,7 +19,6 @@ import java.util.logging.LogRecord;
 import java.util.logging.Logger;
 import java.util.logging.SimpleFormatter;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -116,7 +115,6 @@ class DataDirectoryTest {
     }
 
     @Test
-    @Tag("F63")
     void savesInstancesIfStopIsInterrupted() {
         MockRegistry firstRegistry = start();
         RegisteredInstance instance = register(firstRegistry, "o-1");
@@ -197,7 +195,6 @@ class DataDirectoryTest {
     }
 
     @Test
-    @Tag("F71")
     void renamesFileThatIsNullOrDirectory() throws IOException {
         start().close();
         Files.writeString(file(), "null");

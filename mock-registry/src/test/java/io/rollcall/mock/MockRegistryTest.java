@@ -22,7 +22,6 @@ import java.net.Socket;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -42,7 +41,6 @@ class MockRegistryTest {
     }
 
     @Test
-    @Tag("F24")
     void closeStopsThreadsAndClosesConnections() throws IOException {
         List<String> initialThreads = registryThreads();
         MockRegistry registry = MockRegistry.start();
@@ -88,7 +86,6 @@ class MockRegistryTest {
     }
 
     @Test
-    @Tag("F08")
     void restartEmptyDiscardsAllState() {
         try (MockRegistry registry = MockRegistry.start()) {
             Api api = Api.of(registry);
@@ -132,7 +129,6 @@ class MockRegistryTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    @Tag("F12")
     void resetReportsInstancesLostInRestart(boolean restarts) {
         try (MockRegistry registry = MockRegistry.start()) {
             registry.register(orders());
@@ -209,7 +205,6 @@ class MockRegistryTest {
     }
 
     @Test
-    @Tag("F15")
     void expiresLeasesInRealTime() throws IOException {
         try (MockRegistry registry = MockRegistry.builder()
                         .ttl(Duration.ofMillis(400))
@@ -285,7 +280,6 @@ class MockRegistryTest {
     }
 
     @Test
-    @Tag("F22")
     void listensOnIpv6() {
         try (MockRegistry registry = MockRegistry.builder().host("::1").start()) {
             assertThat(registry.uri().toString()).isEqualTo("http://[::1]:" + registry.port());

@@ -34,8 +34,11 @@ class PreservationTest {
                 .selfPreservation(Duration.ofMinutes(5));
     }
 
+    /**
+     * Fault: The network between a fleet and its registry fails. Leases expire one after another, and callers lose
+     * instances that they can still reach.
+     */
     @Test
-    @Tag("F36")
     void preservesInstancesWhenAllHeartbeatsAreLost() throws IOException {
         register("orders", 6);
         advanceWithHeartbeats("orders", 6, 5);
@@ -53,8 +56,6 @@ class PreservationTest {
     }
 
     @Test
-    @Tag("F18")
-    @Tag("F36")
     void overdueInstanceCanBeReplaced() {
         register("orders", 6);
         registry.register(RegistrationRequest.of("orders", "10.0.0.1", 8080)
@@ -75,7 +76,6 @@ class PreservationTest {
     }
 
     @Test
-    @Tag("F36")
     void expiresSingleDeadInstance() {
         register("orders", 6);
 
@@ -86,7 +86,6 @@ class PreservationTest {
     }
 
     @Test
-    @Tag("F36")
     void expiresDeadInstanceWhenOthersRecover() {
         register("orders", 6);
         clock.advance(Duration.ofSeconds(16));
@@ -98,7 +97,6 @@ class PreservationTest {
     }
 
     @Test
-    @Tag("F36")
     @Tag("extended")
     void preservesServiceWhenMostHeartbeatsAreLost() {
         register("orders", 3);
@@ -112,7 +110,6 @@ class PreservationTest {
     }
 
     @Test
-    @Tag("F36")
     void stopsPreservingAfterMaxDuration() {
         register("orders", 6);
 
@@ -124,7 +121,6 @@ class PreservationTest {
     }
 
     @Test
-    @Tag("F36")
     @Tag("extended")
     void expiresInstancesOfSmallServices() {
         register("orders", 1);
@@ -138,7 +134,6 @@ class PreservationTest {
     }
 
     @Test
-    @Tag("F36")
     void expiresMinorityOfAService() {
         register("orders", 6);
         register("users", 40);
@@ -149,7 +144,6 @@ class PreservationTest {
     }
 
     @Test
-    @Tag("F36")
     @Tag("extended")
     void preservesServiceWhoseLeasesExpireGradually() {
         register("orders", 3);
@@ -164,7 +158,6 @@ class PreservationTest {
     }
 
     @Test
-    @Tag("F36")
     void preservesLeasesThatExpireGradually() {
         register("orders", 6);
 
@@ -178,7 +171,6 @@ class PreservationTest {
     }
 
     @Test
-    @Tag("F36")
     void expiresEachIsolatedFailure() {
         register("orders", 6);
 
@@ -189,7 +181,6 @@ class PreservationTest {
     }
 
     @Test
-    @Tag("F36")
     @Tag("extended")
     void expiresNormallyAfterServicePreservationEnds() {
         registry.close();
@@ -207,7 +198,6 @@ class PreservationTest {
     }
 
     @Test
-    @Tag("F36")
     void expiresNormallyAfterGlobalPreservationEnds() {
         registry.close();
         registry = builder().selfPreservation(Duration.ofSeconds(20)).start();
@@ -224,7 +214,6 @@ class PreservationTest {
     }
 
     @Test
-    @Tag("F36")
     void isDisabledByDefault() {
         registry.close();
         registry = MockRegistry.builder()
@@ -240,7 +229,6 @@ class PreservationTest {
     }
 
     @Test
-    @Tag("F36")
     void departuresHaveAReason() {
         register("orders", 3);
         registry.deregister("orders", "i-0");
@@ -256,7 +244,6 @@ class PreservationTest {
     }
 
     @Test
-    @Tag("F36")
     void departuresAreBounded() {
         register("orders", 42);
         for (int i = 2; i < 42; i++) {

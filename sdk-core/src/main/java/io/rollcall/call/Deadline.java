@@ -30,6 +30,10 @@ import org.jspecify.annotations.Nullable;
  * must call {@link #responseCompleted} to disable that deadline. Rollcall's Spring filters and gRPC interceptor call
  * {@code responseCompleted} automatically.
  *
+ * <p>A header value that is not a number or exceeds one day is ignored. A missed deadline counts as the instance's
+ * failure only if it left the call half of the policy's timeout, or 1 s if there is none. Calls of Apache HttpClient
+ * and Jetty can run past the deadline, but are then not retried.
+ *
  * <p><em>Concurrency:</em> thread-safe.
  *
  * @since 0.1

@@ -35,6 +35,11 @@ import org.jspecify.annotations.Nullable;
  * <p>The cause is usually the last attempt's exception. The exceptions of earlier attempts are attached as suppressed
  * exceptions.
  *
+ * <p>Rollcall cannot see the retries of another HTTP library. If the JDK's client repeats a GET on a connection that is
+ * refused, {@code mayHaveBeenProcessed()} is false although the instance may have read the first copy. A failure inside
+ * the library, such as a timeout of Reactor Netty's pool or a PATCH with {@code HttpURLConnection}, has no such
+ * exception.
+ *
  * @since 0.1
  */
 public final class ServiceCallException extends IOException {

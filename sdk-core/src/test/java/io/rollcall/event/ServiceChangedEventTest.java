@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.rollcall.model.ServiceInstance;
 import io.rollcall.model.ServiceSnapshot;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class ServiceChangedEventTest {
@@ -24,7 +23,6 @@ class ServiceChangedEventTest {
     }
 
     @Test
-    @Tag("F27")
     void detectsMetadataChange() {
         ServiceInstance zonedInstance =
                 instance("a", 1).toBuilder().zone("eu-1b").build();

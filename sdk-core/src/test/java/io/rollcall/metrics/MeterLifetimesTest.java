@@ -43,7 +43,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Which meters exist, and when they are removed. */
@@ -80,7 +79,6 @@ class MeterLifetimesTest {
     }
 
     @Test
-    @Tag("F29")
     void gaugesAreRemovedWithTheInstance() {
         watchService("user-service");
         metrics.onInstanceEjected(new InstanceEjectedEvent(USER_1, "5 failures", Duration.ofMillis(30_000)));
@@ -95,7 +93,6 @@ class MeterLifetimesTest {
     }
 
     @Test
-    @Tag("F29")
     void metersAreRemovedWithTheService() {
         watchService("order-service");
         List<Meter.Id> initialIds = ids();
@@ -108,7 +105,6 @@ class MeterLifetimesTest {
     }
 
     @Test
-    @Tag("F29")
     void lateEventsCreateNoMeter() {
         watchService("user-service");
         metrics.onServiceEvicted(new ServiceEvictedEvent("user-service"));

@@ -15,7 +15,6 @@ import io.rollcall.registration.Registration;
 import io.rollcall.testing.LongTimeouts;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class RegistrationMetricsTest {
@@ -51,7 +50,6 @@ class RegistrationMetricsTest {
     }
 
     @Test
-    @Tag("F34")
     void createsMetersBeforeRegistrationSucceeds() {
         registry.stop();
 
@@ -62,7 +60,6 @@ class RegistrationMetricsTest {
     }
 
     @Test
-    @Tag("F29")
     void keepsMetersOfNewRegistrationWithSameId() {
         Registration previous = register();
         previous.awaitUp(AWAIT_TIMEOUT);
@@ -78,7 +75,6 @@ class RegistrationMetricsTest {
     }
 
     @Test
-    @Tag("F11")
     void overdueHeartbeatsAreCounted() {
         metrics.onHeartbeatOverdue(new HeartbeatOverdueEvent(register(), Duration.ofSeconds(11)));
 

@@ -31,7 +31,6 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import okhttp3.Request;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Observations of calls of Rollcall's own client, over real sockets. */
@@ -88,8 +87,8 @@ class RollcallObservationsTest {
         });
     }
 
+    /** Fault: A retry carries the trace header of the previous attempt. */
     @Test
-    @Tag("F64")
     void propagatesSeparateSpanForEachAttempt() throws IOException {
         start(exchange -> HttpInstance.sendResponse(exchange, 503, recordSpanState(exchange)));
         start(exchange -> HttpInstance.sendResponse(exchange, 503, recordSpanState(exchange)));

@@ -42,7 +42,6 @@ class LoadShedderTest {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("mixes")
-    @Tag("F84")
     @Tag("extended")
     void doesNotShedSlowRequests(String name, double perSecond, Function<Random, RequestCost> requests) {
         SimulatedServer server = new SimulatedServer(0, perSecond, requests);
@@ -76,9 +75,14 @@ class LoadShedderTest {
         assertThat(server.run(120, 1).rejectedShare()).isLessThan(0.01);
     }
 
+    /**
+     * Fault: At twice a server's capacity, requests queue until their callers time out, so almost all work is wasted.
+     * At 110%, as after one of two instances dies, a limiter takes the slowly growing queue for the normal latency. A
+     * limiter that relies on latency rejects almost all requests as soon as some requests are slow
+     * (go-concurrency-limits#117, envoy#8337).
+     */
     @ParameterizedTest
     @ValueSource(doubles = {0, 0.02, 0.2})
-    @Tag("F84")
     void keepsThroughputAndLatencyAtDoubleLoad(double wait) {
         SimulatedServer server = new SimulatedServer(2, 400, RequestCost.withJitter(wait, 0.005));
         server.run(60, 0.8);

@@ -55,7 +55,6 @@ class MildOverloadTest {
     }
 
     @Test
-    @Tag("F84")
     void keepsLatencyLowAndRejectsOnlyExcess() {
         SimulatedServer server = new SimulatedServer(10, 100, RequestCost.withJitter(0, 0.1));
         server.run(60, 0.55);

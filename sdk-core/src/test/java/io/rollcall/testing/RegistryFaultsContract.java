@@ -36,8 +36,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Tests the backend faults from docs/project/faults.md against a real server, through the public API. For a backend
- * that supports registration, extend this class and supply a {@link RegistryServer}.
+ * Tests the backend faults against a real server, through the public API. For a backend that supports registration,
+ * extend this class and supply a {@link RegistryServer}.
  *
  * <p>All tests share the server, and each test uses its own service.
  */
@@ -124,10 +124,6 @@ public abstract class RegistryFaultsContract {
     }
 
     @Test
-    @Tag("F01")
-    @Tag("F02")
-    @Tag("F04")
-    @Tag("F07")
     void closedInstanceIsRemovedPermanently() {
         TcpProxy proxy = startProxy();
         // On a busy machine, a caller may see a change one second late.
@@ -153,7 +149,6 @@ public abstract class RegistryFaultsContract {
     }
 
     @Test
-    @Tag("F05")
     void retriesRemovalUntilRegistryReturns() {
         assumeServerIsNeeded();
         TcpProxy proxy = startProxy();
@@ -173,10 +168,6 @@ public abstract class RegistryFaultsContract {
     }
 
     @Test
-    @Tag("F06")
-    @Tag("F10")
-    @Tag("F27")
-    @Tag("F28")
     void callersUseNewestInstance() {
         DiscoveredService service = connectClient().service("changing");
         Registration predecessor = connectClient()
@@ -198,7 +189,6 @@ public abstract class RegistryFaultsContract {
     }
 
     @Test
-    @Tag("F79")
     void replicasWithOneDefaultIdOutliveTheNewest() {
         ServiceInstance replica =
                 ServiceInstance.named("replicated").host("127.0.0.1").port(8080).build();
@@ -219,7 +209,6 @@ public abstract class RegistryFaultsContract {
     }
 
     @Test
-    @Tag("F79")
     void startingReplicaLeavesTheAddressInUse() {
         assumeTrue(server().holdsSeveralEntriesPerAddress(), "a newer replica replaces the entry");
         assumeTrue(connectClient().capabilities().contains(Capability.STATUS), "it lists only instances that are UP");
@@ -261,11 +250,6 @@ public abstract class RegistryFaultsContract {
 
     @ParameterizedTest(name = "with its data: {0}")
     @ValueSource(booleans = {false, true})
-    @Tag("F08")
-    @Tag("F09")
-    @Tag("F12")
-    @Tag("F20")
-    @Tag("F26")
     void recoversAfterRegistryIsKilled(boolean withData) {
         assumeTrue(server().keepsData() || !withData, "it keeps no data");
         Fleet fleet =
@@ -290,8 +274,6 @@ public abstract class RegistryFaultsContract {
     }
 
     @Test
-    @Tag("F08")
-    @Tag("F12")
     void emptiedRegistryLosesNoInstance() {
         assumeServerIsNeeded();
         DiscoveredService service = connectClient().service("returning");
@@ -321,8 +303,6 @@ public abstract class RegistryFaultsContract {
     }
 
     @Test
-    @Tag("F12")
-    @Tag("F14")
     void twoEndpointsShareOneHistory() {
         assumeServerIsNeeded();
         Rollcall provider = closeAfterTest(
@@ -351,8 +331,6 @@ public abstract class RegistryFaultsContract {
     }
 
     @Test
-    @Tag("F15")
-    @Tag("F18")
     void expiresUnresponsiveInstance() {
         assumeServerIsNeeded();
         TcpProxy proxy = startProxy();
@@ -373,10 +351,6 @@ public abstract class RegistryFaultsContract {
     }
 
     @Test
-    @Tag("F03")
-    @Tag("F16")
-    @Tag("F17")
-    @Tag("F36")
     void keepsCallingInstancesCutOffFromRegistry() {
         assumeServerIsNeeded();
         TcpProxy proxy = startProxy();
@@ -396,7 +370,6 @@ public abstract class RegistryFaultsContract {
     }
 
     @Test
-    @Tag("F80")
     void replacesWatchWithHalfOpenConnection() {
         TcpProxy proxy = startProxy();
         DiscoveredService service =
@@ -431,7 +404,6 @@ public abstract class RegistryFaultsContract {
     }
 
     @Test
-    @Tag("F37")
     void skipsOnlyInvalidEntry() {
         Rollcall caller = connectClient();
         caller.service("other").ready();

@@ -32,6 +32,11 @@ import java.util.Objects;
  *
  * <p>This class is experimental, because it relies on experimental APIs of grpc-java. It is stateless and thread-safe.
  *
+ * <p>If all instances are down but still listed, the first calls wait until each connection has failed, and later calls
+ * fail immediately. The channel reconnects about one second after each failed attempt, and becomes idle without calls.
+ * An instance is not ejected for being {@code NOT_SERVING}, never completing a connection, or lacking the gRPC port. A
+ * call in {@code Context.current().fork()} does not inherit the deadline.
+ *
  * @since 0.1
  */
 @Experimental

@@ -78,7 +78,6 @@ final class Clients {
     }
 
     static Callable<String> apache(Rollcall rollcall) {
-        // begin example
         CloseableHttpClient client = HttpClients.custom()
                 .disableAutomaticRetries()
                 .disableRedirectHandling()
@@ -99,12 +98,10 @@ final class Clients {
                 return EntityUtils.toString(response.getEntity());
             });
         });
-        // end example
         return getUser;
     }
 
     static Callable<String> jersey(Rollcall rollcall) {
-        // begin example
         Apache5HttpClientBuilderConfigurator noRetries =
                 HttpClientBuilder::disableAutomaticRetries;
         Client client = ClientBuilder.newClient(new ClientConfig()
@@ -123,7 +120,6 @@ final class Clients {
                 return response.readEntity(String.class);
             }
         });
-        // end example
         return getUser;
     }
 }

@@ -14,7 +14,6 @@ import io.smallrye.stork.spi.ServiceDiscoveryProvider;
 import io.smallrye.stork.spi.StorkInfrastructure;
 import java.util.List;
 
-// begin example
 @ServiceDiscoveryType("rollcall")
 public class RollcallDiscovery
         implements ServiceDiscoveryProvider<RollcallConfiguration> {
@@ -47,4 +46,3 @@ public class RollcallDiscovery
         };
     }
 }
-// end example

@@ -70,9 +70,12 @@ class DeadInstancesTest {
         instances.forEach(HttpInstance::close);
     }
 
+    /**
+     * Fault: Half of the listed instances are dead. Calls run out of retries, because the ejection limit keeps dead
+     * instances in rotation.
+     */
     @ParameterizedTest(name = "{0} of 10, {1}")
     @CsvSource({"1, GET", "5, GET", "9, GET", "1, POST", "5, POST", "9, POST"})
-    @Tag("F55")
     void noCallFails(int deadCount, String method) throws Exception {
         OkHttpClient http = client(staticUrl(), "least-request");
 
@@ -87,7 +90,6 @@ class DeadInstancesTest {
 
     @ParameterizedTest
     @MethodSource("strategies")
-    @Tag("F55")
     void noCallFailsWithAnyStrategy(String strategy) throws Exception {
         OkHttpClient http = client(staticUrl(), strategy);
 
@@ -98,7 +100,6 @@ class DeadInstancesTest {
 
     @Test
     @EnabledOnOs(OS.LINUX) // Linux ignores connection attempts if the backlog is full.
-    @Tag("F55")
     void noCallFailsIfHostsAreUnreachable() throws Exception {
         String sockets = unresponsiveHost() + "," + unresponsiveHost() + ","
                 + instances.get(0).instance().build().authority();
@@ -112,7 +113,6 @@ class DeadInstancesTest {
     }
 
     @Test
-    @Tag("F55")
     void restoresInstanceResolvedByCustomDns() {
         AtomicReference<String> address = new AtomicReference<>("127.0.0.2"); // Nothing listens at this address.
         Dns dns = host -> List.of(InetAddress.getByName(address.get()));
@@ -121,7 +121,6 @@ class DeadInstancesTest {
     }
 
     @Test
-    @Tag("F55")
     void restoresInstanceDespiteSocksProxy() {
         AtomicReference<String> address = new AtomicReference<>("127.0.0.2");
         Dns dns = host -> List.of(InetAddress.getByName(address.get()));
@@ -201,7 +200,6 @@ class DeadInstancesTest {
     @Tag("slow")
     @ParameterizedTest(name = "{0}, {1}, {2} of 10, {3} calls/s")
     @MethodSource("loads")
-    @Tag("F55")
     void noCallFailsUnderLoad(String registry, String strategy, int deadCount, int perSecond) throws Exception {
         OkHttpClient http = client(registry.equals("leases") ? startRegistry() : staticUrl(), strategy);
         ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();

@@ -24,7 +24,6 @@ import okhttp3.OkHttpClient;
 import okhttp3.Request;
 import okhttp3.Response;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Injects network faults between the SDK and a real registry. Each test asserts what callers see. */
@@ -46,7 +45,6 @@ class NetworkFaultsTest {
     }
 
     @Test
-    @Tag("F19")
     void skipsUnresponsiveEndpoint() throws IOException {
         TcpProxy stalledProxy = closeLater(TcpProxy.to(registry.uri()));
         stalledProxy.stall();
@@ -63,7 +61,6 @@ class NetworkFaultsTest {
     }
 
     @Test
-    @Tag("F21")
     void resolvesLocalAddressWhileRegistryRequestsHang() {
         TcpProxy stalledProxy = closeLater(TcpProxy.to(registry.uri()));
         stalledProxy.stall();
@@ -77,7 +74,6 @@ class NetworkFaultsTest {
     }
 
     @Test
-    @Tag("F26")
     void replacesHalfOpenWatch() {
         ShiftedTime time = new ShiftedTime();
         TcpProxy link = closeLater(TcpProxy.to(registry.uri()));
@@ -104,7 +100,6 @@ class NetworkFaultsTest {
     }
 
     @Test
-    @Tag("F10")
     void brokenConnectionsLoseNoRegistration() throws IOException {
         TcpProxy link = closeLater(TcpProxy.to(registry.uri()));
         Rollcall rollcall = closeLater(Rollcall.connect(link.uri()));
@@ -126,7 +121,6 @@ class NetworkFaultsTest {
     }
 
     @Test
-    @Tag("F08")
     void registersAgainAfterNetworkPartition() {
         TcpProxy link = closeLater(TcpProxy.to(registry.uri()));
         Rollcall provider = closeLater(Rollcall.builder()
@@ -153,7 +147,6 @@ class NetworkFaultsTest {
     }
 
     @Test
-    @Tag("F01")
     void delayedDeregistrationDoesNotRemoveReplacement() {
         TcpProxy link = closeLater(TcpProxy.to(registry.uri()));
         Rollcall oldClient = closeLater(Rollcall.builder()

@@ -28,7 +28,6 @@ import okhttp3.OkHttpClient;
 import okhttp3.Request;
 import okhttp3.Response;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -62,7 +61,6 @@ class ProcessFaultsTest {
     }
 
     @Test
-    @Tag("F07")
     void terminatedProcessDrainsAndDeregistersFirst() {
         DiscoveredService orders = caller().service("orders");
         List<String> views = new CopyOnWriteArrayList<>();
@@ -80,7 +78,6 @@ class ProcessFaultsTest {
     }
 
     @Test
-    @Tag("F07")
     void finishesCloseIfTerminatedWhileClosing() {
         ChildProcess child = closeLater(ChildProcess.start(ChildInstance.class, url, "orders", "o-1", "close"));
         child.awaitLine("state DRAINING");
@@ -93,7 +90,6 @@ class ProcessFaultsTest {
     }
 
     @Test
-    @Tag("F07")
     void exitingProcessDeregistersFirst() {
         ChildProcess child = closeLater(ChildProcess.start(ChildInstance.class, url, "orders", "o-1", "exit"));
 
@@ -120,7 +116,6 @@ class ProcessFaultsTest {
     }
 
     @Test
-    @Tag("F15")
     void killedProcessIsGoneWithinItsLease() {
         Rollcall caller = caller();
         ChildProcess child = startChildAndLocalInstance(caller);
@@ -140,8 +135,6 @@ class ProcessFaultsTest {
     }
 
     @Test
-    @Tag("F08")
-    @Tag("F15")
     void suspendedProcessExpiresAndRegistersAgainByItself() {
         Rollcall caller = caller();
         ChildProcess child = startChildAndLocalInstance(caller);
@@ -185,7 +178,6 @@ class ProcessFaultsTest {
     }
 
     @Test
-    @Tag("F10")
     void replacedProcessDoesNotAffectItsReplacement() {
         ChildProcess child = startChild("o-1");
         child.suspend();

@@ -22,7 +22,6 @@ import java.util.stream.IntStream;
 import okhttp3.Request;
 import okhttp3.Response;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Stalls the network between instances and the registry for longer than a lease. Callers stay connected. */
@@ -42,7 +41,6 @@ class StandstillTest {
     }
 
     @Test
-    @Tag("F36")
     void callersRetainInstancesAfterMassLeaseExpiry() {
         try (MockRegistry registry = builder(Duration.ZERO).start();
                 TcpProxy network = TcpProxy.to(registry.uri());
@@ -68,7 +66,6 @@ class StandstillTest {
     }
 
     @Test
-    @Tag("F36")
     void dropsRetainedInstanceThatRefusesConnection() {
         try (MockRegistry registry = builder(Duration.ZERO).start();
                 TcpProxy network = TcpProxy.to(registry.uri());
@@ -91,7 +88,6 @@ class StandstillTest {
     }
 
     @Test
-    @Tag("F36")
     void deadSuspectIsDropped() {
         // In real time, one late heartbeat could let a single lease expire before self-preservation starts.
         try (MockRegistry registry = builder(Duration.ofMinutes(5))

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.rollcall.loadbalancer.policy.ServicePolicy;
 import io.rollcall.model.RequestContext;
 import java.util.Objects;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -32,10 +31,10 @@ class RegularExpressionTest {
         assertThat(matches(regex, header)).isEqualTo(expected);
     }
 
+    /** Fault: A regular expression in a rule takes seconds to match an untrusted header, or overflows the stack. */
     @ParameterizedTest
     @ValueSource(strings = {"(a+)+b", "(a|aa)*b", "(?:a|b|ab)*c", "(x?){50}x{50}"})
     @Timeout(60)
-    @Tag("F69")
     void matchesHostileInputInLinearTime(String regex) {
         assertThat(matches(regex, "a".repeat(40))).isFalse();
         assertThat(matches(regex, "a".repeat(4_000))).isFalse();
@@ -44,7 +43,6 @@ class RegularExpressionTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"(?!a).*", "(a)\\\\1", "(?<=a)b", "a++", "((a{50}){50}){50}", "(abcd){1000}"})
-    @Tag("F69")
     void rejectsPatternsUnsupportedByRe2(String regex) {
         assertThatThrownBy(() -> policy("{regex: \"" + regex + "\"}"))
                 .isInstanceOf(RuleException.class)

@@ -13,7 +13,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -43,7 +42,6 @@ class RuleRoutingTest {
     }
 
     @Test
-    @Tag("F50")
     void treatsQueryParameterWithoutValueAsEmpty() {
         LoadBalancer nativeBalancer = balancer("good/flag-query.yaml", "2.0.0", "3.0.0");
         LoadBalancer istioBalancer = balancer("istio/good/flag-query.yaml", "2.0.0", "3.0.0");

@@ -160,8 +160,11 @@ class RuleWatcherTest {
         assertThat(appliedStrategies).containsExactly("random", "round-robin");
     }
 
+    /**
+     * Fault: The rule file watcher stops after a consumer throws an {@code Error}, loads a partly written file, or
+     * blocks on a named pipe.
+     */
     @Test
-    @Tag("F70")
     void keepsWatchingAfterConsumerThrowsError() throws IOException {
         startWithFailingConsumer(() -> {
             throw new AssertionError("not today");
@@ -173,7 +176,6 @@ class RuleWatcherTest {
     }
 
     @Test
-    @Tag("F70")
     void delaysReadingFileThatEndsMidLine() throws IOException {
         startWatcher();
         String document = "services:\n  a:\n    strategy: round-robin\n  b:\n    strategy: random\n";
@@ -200,7 +202,6 @@ class RuleWatcherTest {
     @Test
     @Tag("process")
     @Timeout(30)
-    @Tag("F70")
     @DisabledOnOs(value = OS.WINDOWS, disabledReason = "Windows has no mkfifo.")
     void rejectsNamedPipe() throws Exception {
         startWatcher();

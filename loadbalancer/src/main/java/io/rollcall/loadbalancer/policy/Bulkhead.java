@@ -14,6 +14,21 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>This class is immutable and thread-safe.
  *
+ * <ul>
+ *   <li>A call holds its permit until the response headers arrive. {@code sendAsync} holds it until the body is read or
+ *       its subscriber has no demand, and {@code enqueue} until the callback returns. Do not wait in a callback for
+ *       another asynchronous call to the same service.
+ *   <li>A nested blocking call to the same service uses the outer call's permit. Blocking calls on the common pool can
+ *       exceed the limit, so use a dedicated executor.
+ *   <li>Without {@code maxQueuedCalls}, a call is rejected only if 10,000 calls wait and none has started for a minute.
+ *       A long queue delays asynchronous calls to other services.
+ *   <li>Before JDK 24, or with a base client, asynchronous calls share 4,096 threads, of which each service can always
+ *       use 8. On virtual threads, {@code sendAsync} has a default limit of 16,384.
+ *   <li>External hosts share one bulkhead with the default limits. So do OkHttp's WebSockets, and all services if the
+ *       balanced client has its own event listener. An OkHttp dispatcher with limits of at least 1,024 replaces the
+ *       defaults.
+ * </ul>
+ *
  * @since 0.1
  */
 public final class Bulkhead {

@@ -11,6 +11,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Use this setting if connecting every caller to every instance is too expensive. To select instances by metadata,
  * use {@link io.rollcall.loadbalancer.route.Subset} instead. This class is immutable and thread-safe.
  *
+ * <p>If each caller is registered with its name as the id, the callers are balanced over the instances until callers
+ * times instances exceeds 4 million.
+ *
  * @since 0.1
  */
 public final class InstancesPerCaller {

@@ -12,6 +12,11 @@ import org.jspecify.annotations.Nullable;
  * <p>Use this setting if several zones share the load of a service. To send all calls to one zone until it has no
  * instances left, use {@link ServicePolicy.Builder#prefer} instead. This class is immutable and thread-safe.
  *
+ * <p>Rollcall counts the callers among the instances of the caller's own service, including those of a second registry.
+ * If that service is unknown, each zone is assumed to have the same number. Except with {@code auto}, zones are ignored
+ * for a service with fewer than {@code min-instances} eligible instances. With few instances per zone, the load is
+ * spread less evenly.
+ *
  * @since 0.1
  */
 public final class Locality {

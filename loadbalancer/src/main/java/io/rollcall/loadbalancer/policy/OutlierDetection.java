@@ -16,6 +16,21 @@ import org.jspecify.annotations.Nullable;
  * <p>Outlier detection is enabled by default and needs no tuning. Use {@link #disabled()} if another layer, such as a
  * service mesh, already ejects instances. This class is immutable and thread-safe.
  *
+ * <p>Relative scores have these limits:
+ *
+ * <ul>
+ *   <li>If the whole service is overloaded and timeouts are short, ejections can make the overload worse.
+ *   <li>Latency is compared within a destination. If most of its instances are slow from the start, they keep their
+ *       share.
+ *   <li>If all instances slow down and half of them recover, the others lose their share within about ten minutes, even
+ *       if the fast responses are wrong.
+ *   <li>After a shared slowdown of more than an hour, an instance that stays slow keeps its share.
+ *   <li>An instance that returns 4xx can attract calls, because it looks less busy.
+ *   <li>In a nearly idle service with a hash strategy, one user who keeps canceling long polls can get an instance
+ *       ejected.
+ *   <li>An instance that gets no calls, because of an open circuit breaker or missing TLS, counts as a healthy peer.
+ * </ul>
+ *
  * @since 0.1
  */
 public final class OutlierDetection {

@@ -11,6 +11,9 @@ import org.jspecify.annotations.Nullable;
  * A condition on a request's attributes, for use in {@link Route#when}. Conditions that were built in the same way are
  * equal. This class is immutable and thread-safe.
  *
+ * <p>Repeated headers are joined with commas, and a query parameter without a value is an empty string. {@code Cookie}
+ * and {@code Content-Type} include the values that OkHttp adds.
+ *
  * @since 0.1
  */
 public final class RequestMatch {

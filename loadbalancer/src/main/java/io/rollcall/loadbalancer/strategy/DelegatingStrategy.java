@@ -28,6 +28,8 @@ import org.jspecify.annotations.Nullable;
  * <p>If you override another method, also call {@code DelegatingStrategy.super}. Do not use {@link Candidate#memory},
  * because it holds only one object, which the delegate may need. Implementations must be thread-safe.
  *
+ * <p>{@code explain()} also counts as a pick of the wrapper's picker, unless that picker overrides {@code peek}.
+ *
  * @since 0.1
  */
 @Experimental

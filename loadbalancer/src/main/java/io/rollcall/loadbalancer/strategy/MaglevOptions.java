@@ -5,6 +5,9 @@ import java.math.BigInteger;
 /**
  * The options for {@link Strategies#maglev(java.util.function.Consumer)}. This class is not thread-safe.
  *
+ * <p>With 500 to 10,000 equal instances, the busiest has up to 1.2 times the average number of keys. Each lane or route
+ * needs 0.5 MB.
+ *
  * @since 0.1
  */
 public final class MaglevOptions {

@@ -10,7 +10,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.rollcall.model.RequestContext;
 import java.util.List;
 import java.util.regex.PatternSyntaxException;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class RequestMatchTest {
@@ -56,7 +55,6 @@ class RequestMatchTest {
     }
 
     @Test
-    @Tag("F50")
     void treatsAttributeWithoutValueAsEmpty() {
         RequestContext flag = RequestContext.of("?debug", "");
 

@@ -20,7 +20,6 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -49,9 +48,9 @@ class HashRetryTest {
         return second.instance().id();
     }
 
+    /** Fault: Retries for the same hash key go to different instances (envoy#10559). */
     @ParameterizedTest
     @MethodSource("strategies")
-    @Tag("F52")
     void retriesOfOneKeyGoToOneInstance(Strategy strategy) {
         LoadBalancer balancer = Balancers.of(strategy, FLEET);
         Set<String> retryTargets = new HashSet<>();
@@ -64,7 +63,6 @@ class HashRetryTest {
 
     @ParameterizedTest
     @MethodSource("strategies")
-    @Tag("F52")
     void spreadsRetriesOfManyKeys(Strategy strategy) {
         LoadBalancer balancer = Balancers.of(strategy, FLEET);
         Map<String, Long> retryCounts = IntStream.range(0, 4_000)
@@ -79,7 +77,6 @@ class HashRetryTest {
 
     @ParameterizedTest
     @MethodSource("stableStrategies")
-    @Tag("F52")
     void retriesOnNextInstanceForKey(Strategy strategy) {
         LoadBalancer balancer = Balancers.of(strategy, FLEET);
         for (int i = 0; i < 200; i++) {
@@ -117,7 +114,6 @@ class HashRetryTest {
     }
 
     @Test
-    @Tag("F52")
     void retryPrefersInstanceWithinLoadBound() {
         LoadBalancer balancer = Balancers.of(Strategies.ringHash(o -> o.boundedLoad(1.1)), FLEET);
         String busyId = retryTarget(balancer, "k");

@@ -126,9 +126,9 @@ class PeakEwmaTest {
         }
     }
 
+    /** Fault: A hanging instance appears idle and fast, because callers cancel their calls early. */
     @ParameterizedTest(name = "others respond in {0} ms")
     @ValueSource(ints = {1, 10, 50, 200})
-    @Tag("F56")
     void avoidsNewInstanceThatHangs(int millis) {
         LoadBalancer balancer = balancer(Fleet.of(2).subList(1, 2));
         shareOfI0(balancer, 10, id -> millis, Outcome.SUCCESS);
@@ -139,7 +139,6 @@ class PeakEwmaTest {
     }
 
     @Test
-    @Tag("F56")
     void callsCancelledEarlyDoNotLowerLatency() {
         LoadBalancer balancer = balancer(Fleet.of(9).subList(1, 9));
         shareOfI0(balancer, 2_000, id -> 10, Outcome.SUCCESS);

@@ -11,7 +11,6 @@ import io.rollcall.random.Randomness;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -35,9 +34,11 @@ class RoundRobinTest {
         }
     }
 
+    /**
+     * Fault: Every list update resets round robin, so the first instances get more calls (spring-cloud-commons#1144).
+     */
     @ParameterizedTest
     @ValueSource(strings = {"round-robin", "smooth-weighted-round-robin"})
-    @Tag("F30")
     void positionSurvivesUpdates(String name) {
         List<ServiceInstance> fleet = Fleet.of(5);
         LoadBalancer balancer = Balancers.of(Strategies.named(name), fleet);
@@ -57,7 +58,6 @@ class RoundRobinTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"round-robin", "smooth-weighted-round-robin"})
-    @Tag("F30")
     void startsAtRandomPosition(String name) {
         Randomness randomness = Randomness.seeded(3);
         Set<String> firstChoices = new HashSet<>();

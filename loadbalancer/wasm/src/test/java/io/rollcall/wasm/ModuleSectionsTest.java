@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import java.util.HexFormat;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -14,8 +13,11 @@ class ModuleSectionsTest {
     private static final String MILLION = "c0843d";
     private static final String PREAMBLE = "0061736d01000000";
 
+    /**
+     * Fault: A 16-byte WebAssembly module declares a 1 GB name, and the parser allocates that much memory (seen with
+     * Chicory 1.7.5).
+     */
     @ParameterizedTest(name = "{0}")
-    @Tag("F86")
     @CsvSource({
         "a section of a million bytes,       01 MILLION",
         "a million types,                    01 03 MILLION",

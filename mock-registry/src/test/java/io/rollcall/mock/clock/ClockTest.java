@@ -9,7 +9,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class ClockTest {
@@ -64,7 +63,6 @@ class ClockTest {
     }
 
     @Test
-    @Tag("F11")
     void keepsTaskScheduledAfterException() {
         AtomicInteger attempts = new AtomicInteger();
         Repeating task = RegistryClock.system().every("rollcall-mock-test", Duration.ofMillis(5), () -> {

@@ -12,7 +12,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.rollcall.model.ServiceInstance;
 import io.rollcall.registry.RegistryException.Kind;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -47,7 +46,6 @@ class AgentRegistrationTest {
     }
 
     @Test
-    @Tag("F10")
     void doesNotOverwriteNewerGeneration() {
         stubRegistration(6, "passing");
 
@@ -59,7 +57,6 @@ class AgentRegistrationTest {
     }
 
     @Test
-    @Tag("F18")
     void expiredNewerGenerationIsReplaced() {
         stubRegistration(6, "critical");
 
@@ -69,7 +66,6 @@ class AgentRegistrationTest {
     }
 
     @Test
-    @Tag("F10")
     void olderGenerationIsReplaced() {
         stubRegistration(4, "passing");
 
@@ -80,7 +76,6 @@ class AgentRegistrationTest {
     }
 
     @Test
-    @Tag("F08")
     void unknownInstanceIsNotFound() {
         AGENT.stubAll(aResponse().withBody("{}"));
         AGENT.server()
@@ -93,7 +88,6 @@ class AgentRegistrationTest {
     }
 
     @Test
-    @Tag("F08")
     void assumesRegisteredIfCatalogIsUnavailable() {
         AGENT.stubAll(FakeAgent.list(7, "[]"));
         assertThat(backend.isRegistered(ORDERS)).isFalse();

@@ -59,7 +59,6 @@ class ConsulClusterTest {
     }
 
     @Test
-    @Tag("F26")
     void noCallFailsIfLeaderAndMajorityAreLost() {
         fleet.register();
         fleet.startCalls();

@@ -38,8 +38,11 @@ class ConsulOperatorTest {
                 {"ID":"disk","Name":"Disk","ServiceID":"orders:o-1","TTL":"1h","Status":"%s"}""".formatted(status));
     }
 
+    /**
+     * Fault: Registering a service again cancels its maintenance mode and deletes health checks that other tools have
+     * added (nomad#4537).
+     */
     @Test
-    @Tag("F75")
     void keepsOperatorChecksOnUpdate() {
         AtomicReference<String> token = new AtomicReference<>("first");
         try (ConsulRegistry backend =
@@ -66,7 +69,6 @@ class ConsulOperatorTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"service/maintenance/orders:o-1", "maintenance"})
-    @Tag("F75")
     void instanceKnowsOfMaintenance(String path) {
         try (Rollcall rollcall = TestClients.builder(AGENT.get().uri("ttl=3s")).build()) {
             Registration orders = rollcall.register(ORDERS);
@@ -91,7 +93,6 @@ class ConsulOperatorTest {
     }
 
     @Test
-    @Tag("F75")
     void instanceKnowsOfAFailingCheck() {
         try (Rollcall rollcall = TestClients.builder(AGENT.get().uri("ttl=3s")).build()) {
             Registration orders = rollcall.register(ORDERS);
@@ -108,8 +109,11 @@ class ConsulOperatorTest {
         }
     }
 
+    /**
+     * Fault: A registry lists one process twice, so the process gets twice its share of calls. This happens if the
+     * process restarts with a new id after a crash, or if Nomad or another client also registers it.
+     */
     @Test
-    @Tag("F79")
     void thirdPartyDuplicateSharesStatusOfInstance() {
         try (Rollcall caller = TestClients.builder(AGENT.get().uri("")).build();
                 Rollcall rollcall =

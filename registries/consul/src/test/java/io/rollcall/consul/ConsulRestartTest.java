@@ -20,7 +20,6 @@ import org.junit.jupiter.api.Test;
 class ConsulRestartTest {
 
     @Test
-    @Tag("F26")
     void continuesAfterAgentRestartsWithItsData() {
         try (ConsulAgent agent = ConsulAgent.withData();
                 ConsulRegistry backend = TestBackends.of(agent, "")) {
@@ -41,7 +40,6 @@ class ConsulRestartTest {
     }
 
     @Test
-    @Tag("F20")
     void lowerIndexStartsNewIncarnation() {
         try (ConsulAgent agent = ConsulAgent.inMemory();
                 ConsulRegistry backend = TestBackends.of(agent, "");
@@ -69,7 +67,6 @@ class ConsulRestartTest {
     }
 
     @Test
-    @Tag("F26")
     void reportsNoEmptyListWithoutLeader() {
         try (ConsulAgent agent = ConsulAgent.withoutLeader();
                 ConsulRegistry longTimeoutBackend = TestBackends.withTimeout(agent.uri(""), Duration.ofSeconds(15));

@@ -25,7 +25,6 @@ class ConsulRollcallTest {
     static final SharedAgent AGENT = new SharedAgent();
 
     @Test
-    @Tag("F18")
     void expiredLeaseDoesNotBlockRegistration() {
         ServiceInstance killedInstance =
                 orders(8080).toBuilder().id("o-1").generation(9).build();
@@ -43,8 +42,6 @@ class ConsulRollcallTest {
     }
 
     @Test
-    @Tag("F06")
-    @Tag("F27")
     void changeOfMetadataReachesCallers() {
         try (Rollcall rollcall = TestClients.builder(AGENT.get().uri("")).build()) {
             Registration registration =
@@ -83,7 +80,6 @@ class ConsulRollcallTest {
     }
 
     @Test
-    @Tag("F15")
     void instanceWithoutHeartbeatsGetsNoTraffic() {
         try (ConsulRegistry provider = backend("ttl=3s");
                 Rollcall caller = TestClients.builder(AGENT.get().uri("")).build()) {
@@ -106,7 +102,6 @@ class ConsulRollcallTest {
     }
 
     @Test
-    @Tag("F08")
     void detectsLostRegistration() {
         try (ConsulRegistry backend = backend("")) {
             backend.register(orders(8080));
@@ -119,7 +114,6 @@ class ConsulRollcallTest {
     }
 
     @Test
-    @Tag("F23")
     void sameIdInTwoServicesDoesNotCollide() {
         ServiceInstance users = ServiceInstance.named("users")
                 .id("host-1")
@@ -157,7 +151,6 @@ class ConsulRollcallTest {
     }
 
     @Test
-    @Tag("F24")
     void closedClientLeavesNoThread() {
         try (Rollcall rollcall = TestClients.builder(AGENT.get().uri("")).build()) {
             rollcall.register(orders(8080)).awaitUp(AWAIT_TIMEOUT);

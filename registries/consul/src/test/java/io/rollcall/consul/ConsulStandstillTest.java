@@ -56,7 +56,6 @@ class ConsulStandstillTest {
     }
 
     @Test
-    @Tag("F36")
     void keepsCallingIfAllLeasesExpire() {
         register();
 
@@ -74,7 +73,6 @@ class ConsulStandstillTest {
     }
 
     @Test
-    @Tag("F36")
     void deadInstanceIsDropped() {
         register();
         network.stall();
@@ -91,7 +89,6 @@ class ConsulStandstillTest {
     }
 
     @Test
-    @Tag("F36")
     void retainsNothingAfterDeregistrationOrFailedCheck() {
         try (ConsulRegistry backend = TestBackends.of(AGENT.get(), "")) {
             instances.forEach(instance -> backend.register(instance.instance().build()));

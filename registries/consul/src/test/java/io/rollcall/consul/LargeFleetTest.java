@@ -49,8 +49,8 @@ class LargeFleetTest {
                 .getBytes(UTF_8);
     }
 
+    /** Fault: A compressed response of 30 KB expands to millions of values, and the application runs out of memory. */
     @Test
-    @Tag("F67")
     void largeFleetIsRead() throws Exception {
         byte[] list = list();
         HttpServer agent = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);

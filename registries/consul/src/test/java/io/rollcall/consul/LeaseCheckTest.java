@@ -7,7 +7,6 @@ import io.rollcall.model.InstanceStatus;
 import io.rollcall.model.ServiceInstance;
 import io.rollcall.registry.ServiceView;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -28,7 +27,6 @@ class LeaseCheckTest {
     }
 
     @Test
-    @Tag("F36")
     void expiredLeaseIsSuspect() {
         ServiceView view = fetchWithChecks("UP", LEASE);
 
@@ -37,7 +35,6 @@ class LeaseCheckTest {
     }
 
     @Test
-    @Tag("F36")
     void renewedLeaseIsNoSuspect() {
         ServiceView view = fetchWithChecks("UP");
 
@@ -58,7 +55,6 @@ class LeaseCheckTest {
         "STARTING, rollcall-lease:orders:o-1 rollcall-status:orders:o-1",
         "DOWN, rollcall-lease:orders:o-1 rollcall-status:orders:o-1"
     })
-    @Tag("F36")
     void instanceIsNotSuspectIfOtherCheckFails(String reportedStatus, String criticalChecks) {
         ServiceView view = fetchWithChecks(reportedStatus, criticalChecks.split(" "));
 
@@ -67,7 +63,6 @@ class LeaseCheckTest {
     }
 
     @Test
-    @Tag("F36")
     void prefersRenewedEntryToExpiredDuplicate() {
         AGENT.stubAll(list(7, "[" + entry("UP", LEASE) + "," + entry("UP") + "]"));
 

@@ -120,7 +120,6 @@ class DnsDiscoveryTest {
     }
 
     @Test
-    @Tag("F37")
     void dropsInvalidRecords() {
         KNOT.address("n1", "10.0.0.1");
         KNOT.address("nowhere", "0.0.0.0");

@@ -33,8 +33,6 @@ class DnsRollcallTest {
     }
 
     @Test
-    @Tag("F12")
-    @Tag("F26")
     void noCallFailsDuringNameServerFaults() throws Exception {
         try (Fleet fleet = new Fleet(3, DnsRollcallTest::clientBuilder)) {
             List<HttpInstance> instances = fleet.serve();

@@ -96,7 +96,6 @@ class EntriesTest {
     }
 
     @Test
-    @Tag("F37")
     void dropsOnlyInvalidEntries() {
         backend.register(ServiceInstance.named("users")
                 .id("u-1")

@@ -43,7 +43,6 @@ class EtcdClusterTest {
     }
 
     @Test
-    @Tag("F26")
     void noCallFailsIfLeaderAndMajorityAreLost() {
         fleet.register();
         fleet.startCalls();

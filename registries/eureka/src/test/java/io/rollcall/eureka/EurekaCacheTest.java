@@ -44,8 +44,11 @@ class EurekaCacheTest {
                 .build();
     }
 
+    /**
+     * Fault: An instance registers while the Eureka server is filling its cache. The instance is then missing from the
+     * list for up to 3 minutes.
+     */
     @Test
-    @Tag("F73")
     void listsInstanceIfCacheIsFilledDuringRegistration() throws Exception {
         for (int round = 0; round < ROUNDS; round++) {
             ServiceInstance lateInstance = instance("late-" + round);

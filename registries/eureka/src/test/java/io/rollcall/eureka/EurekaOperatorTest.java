@@ -49,8 +49,8 @@ class EurekaOperatorTest {
         clients.forEach(Rollcall::close);
     }
 
+    /** Fault: An operator sets a status in the registry, and the next heartbeat overwrites it. */
     @Test
-    @Tag("F72")
     void keepsOverrideAfterUpdateAndRestart() throws IOException {
         Registration orders = register(1);
         sendOverride("PUT", "OUT_OF_SERVICE");
@@ -69,7 +69,6 @@ class EurekaOperatorTest {
     }
 
     @Test
-    @Tag("F72")
     void successorDoesNotInheritDraining() throws IOException {
         Registration orders = register(1);
         orders.awaitUp(AWAIT_TIMEOUT);

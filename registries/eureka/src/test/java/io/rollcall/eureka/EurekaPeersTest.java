@@ -146,7 +146,6 @@ class EurekaPeersTest {
     }
 
     @Test
-    @Tag("F26")
     void eitherServerIsEnough() throws Exception {
         String[] urls = peers.stream().map(peer -> peer.uri().toString()).toArray(String[]::new);
         try (Fleet fleet =

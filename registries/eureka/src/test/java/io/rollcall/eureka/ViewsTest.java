@@ -9,7 +9,6 @@ import io.rollcall.registry.support.TimedViews;
 import io.rollcall.time.TimeSource;
 import java.time.Duration;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
@@ -25,7 +24,6 @@ class ViewsTest {
             new Views(new TimedViews(TimeSource.system(), false), new InvalidEntries("test", (service, count) -> {}));
 
     @Test
-    @Tag("F79")
     void usesIpAddressForHostOfRollcallInstance() {
         JsonNode rollcallEntry =
                 InstanceInfo.write(ORDERS, Duration.ofSeconds(30)).path("instance");

@@ -53,8 +53,11 @@ class GossipTest {
         assertThat(others).allMatch(node -> node.changes.toString().contains("m001 DEAD"));
     }
 
+    /**
+     * Fault: After one member leaves a gossip cluster gracefully, detecting a killed member takes 20 s instead of 4 s
+     * (seen with Serf 0.9.4).
+     */
     @Test
-    @Tag("F81")
     void killedMemberIsNoticedAsSoonAfterAnotherHasLeft() {
         List<Node> fleet = network.startFleet(3);
         fleet.get(2).gossip.leave(fleet.get(2)::kill);
@@ -95,8 +98,11 @@ class GossipTest {
         assertThat(fleet).flatMap(node -> node.changes).noneMatch(change -> change.status() == Status.DEAD);
     }
 
+    /**
+     * Fault: A gossip member that is starved of CPU time declares healthy members dead, and the whole cluster removes
+     * them.
+     */
     @Test
-    @Tag("F83")
     @Tag("extended")
     void lifeguardReducesFalseAlarms() {
         int withoutLifeguard = SlowMembers.simulate(1, 3, false, 1).falseAlarms();

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 
 /**
  * Compares the failed calls through Rollcall and through a Kubernetes Service while pods are disrupted. Writes the
- * table for docs/project/tested-registries.md to {@code target/cluster.md}.
+ * table for docs/project/performance.md to {@code target/cluster.md}.
  */
 @Tag("slow")
 @Tag("cluster")

@@ -43,7 +43,6 @@ class KubernetesRollcallTest {
     }
 
     @Test
-    @Tag("F14")
     @Tag("process")
     void twoEndpointsShareOneHistory() {
         IntConsumer deployment = port -> server.put(
@@ -54,8 +53,6 @@ class KubernetesRollcallTest {
     }
 
     @Test
-    @Tag("F12")
-    @Tag("F26")
     @Tag("extended")
     void noCallFailsIfApiServerLosesData() throws Exception {
         try (TcpProxy network = network();

@@ -70,8 +70,11 @@ class NacosOperatorTest {
         caller.close();
     }
 
+    /**
+     * Fault: An edit in the Nacos console overrides all metadata that an instance registers. An instance that was DOWN
+     * during the edit stays DOWN, even after a restart.
+     */
     @Test
-    @Tag("F74")
     void becomesUpAfterEditWhileDown() {
         Registration orders = register(1, InstanceStatus.DOWN);
         edit(consoleEntry(), true);
@@ -90,7 +93,6 @@ class NacosOperatorTest {
     }
 
     @Test
-    @Tag("F74")
     void changesArriveAfterAnEdit() {
         Registration orders = register(1, InstanceStatus.UP);
         ObjectNode entry = consoleEntry().put("weight", 5);
@@ -107,7 +109,6 @@ class NacosOperatorTest {
     }
 
     @Test
-    @Tag("F74")
     void keepsOverrideAfterRestart() {
         Registration orders = register(1, InstanceStatus.UP);
         orders.awaitUp(AWAIT_TIMEOUT);

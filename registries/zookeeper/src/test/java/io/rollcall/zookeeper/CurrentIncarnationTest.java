@@ -3,7 +3,6 @@ package io.rollcall.zookeeper;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.apache.zookeeper.data.Stat;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class CurrentIncarnationTest {
@@ -17,7 +16,6 @@ class CurrentIncarnationTest {
     }
 
     @Test
-    @Tag("F14")
     void ignoresStaleResponse() {
         CurrentIncarnation incarnation = new CurrentIncarnation();
         String initialId = incarnation.recordResponse(1, rootCreatedAt(7));
@@ -29,7 +27,6 @@ class CurrentIncarnationTest {
     }
 
     @Test
-    @Tag("F12")
     void dataLossStartsNewIncarnation() {
         CurrentIncarnation incarnation = new CurrentIncarnation();
         String initialId = incarnation.recordResponse(1, rootCreatedAt(7));

@@ -227,7 +227,6 @@ class EntriesTest {
     }
 
     @Test
-    @Tag("F37")
     void dropsOnlyInvalidEntries() {
         RegistryBackend backend = backend("spring");
         backend.register(users().build());

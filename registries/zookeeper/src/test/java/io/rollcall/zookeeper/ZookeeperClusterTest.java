@@ -57,7 +57,6 @@ class ZookeeperClusterTest {
     }
 
     @Test
-    @Tag("F26")
     void noCallFailsIfLeaderAndMajorityAreLost() {
         fleet.register();
         fleet.startCalls();

@@ -10,7 +10,6 @@ import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvFileSource;
@@ -25,7 +24,6 @@ class AllowedNetworksTest {
             DEFAULT.and("0.0.0.0/0", "::/0", "169.254.0.0/16", "fe80::/10", "224.0.0.0/4", "ff00::/8", "0.0.0.0/8");
 
     @ParameterizedTest(name = "{0} {1}: {2}, {4}")
-    @Tag("F43")
     @CsvFileSource(
             files = "../mock-registry/contract/instance-limits.csv",
             delimiter = '|',
@@ -48,7 +46,6 @@ class AllowedNetworksTest {
     }
 
     @ParameterizedTest(name = "{1} in {0}: {2}")
-    @Tag("F43")
     @CsvSource({
         "10.0.0.0/8, 10.255.0.1, true",
         "10.0.0.0/8, 11.0.0.1, false",
@@ -76,14 +73,12 @@ class AllowedNetworksTest {
     }
 
     @ParameterizedTest(name = "{0} does not mean link-local addresses")
-    @Tag("F43")
     @ValueSource(strings = {"0.0.0.0/0", "128.0.0.0/1", "169.0.0.0/8", "169.254.0.0/15"})
     void wideRangeDoesNotAllowLinkLocalAddresses(String range) {
         assertThat(isListed(DEFAULT.and(range), "169.254.169.254")).isFalse();
     }
 
     @ParameterizedTest(name = "{0}: {1}")
-    @Tag("F43")
     @CsvSource({
         "169.253.255.255, true",
         "169.254.0.0, false",
@@ -99,7 +94,6 @@ class AllowedNetworksTest {
     }
 
     @Test
-    @Tag("F43")
     void treatsIpv4MappedAddressAsIpv4() throws UnknownHostException {
         byte[] mappedBytes = new byte[16];
         mappedBytes[10] = mappedBytes[11] = (byte) 0xFF;
@@ -115,7 +109,6 @@ class AllowedNetworksTest {
     }
 
     @Test
-    @Tag("F43")
     void usesOnlyAllowedAddressesOfHostName() throws UnknownHostException {
         InetAddress allowedAddress = InetAddress.getByName("10.0.0.1");
         InetAddress linkLocalAddress = InetAddress.getByName("169.254.169.254");
@@ -131,7 +124,6 @@ class AllowedNetworksTest {
     }
 
     @Test
-    @Tag("F43")
     void listsRangesInErrorMessage() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> DEFAULT.and("10.0.0.0/8", "fd00::/8").requireAllowed(instanceAt("192.0.2.1")))
@@ -140,7 +132,6 @@ class AllowedNetworksTest {
     }
 
     @Test
-    @Tag("F43")
     void allowsOwnInstanceOutsideRanges() {
         AllowedNetworks networks = DEFAULT.and("10.0.0.0/8");
 
@@ -152,7 +143,6 @@ class AllowedNetworksTest {
     }
 
     @ParameterizedTest(name = "\"{0}\" is no range")
-    @Tag("F43")
     @ValueSource(strings = {"", "10/8", "10.0.0.0/33", "fd00::/129", "example.org/8", "10.0.0.0/x", "10.0.0.0/-1"})
     void requiresCidrNotation(String invalidRange) {
         assertThatIllegalArgumentException()

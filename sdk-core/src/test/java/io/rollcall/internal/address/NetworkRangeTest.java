@@ -7,13 +7,11 @@ import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class NetworkRangeTest {
     @ParameterizedTest
-    @Tag("F43")
     @ValueSource(
             strings = {
                 "0.0.0.0",

@@ -13,7 +13,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -28,7 +27,6 @@ class OwnAddressTest {
             nic("eth1", false, "10.1.2.3"));
 
     @Test
-    @Tag("F21")
     void explicitHostComesFirst() {
         assertThat(ownAddress("orders.example", List.of("10.0.0.0/8"), "eth0", "192.0.2.5")
                         .get())
@@ -98,7 +96,6 @@ class OwnAddressTest {
     }
 
     @Test
-    @Tag("F21")
     void preferredNetworksComeNext() {
         assertThat(ownAddress(null, List.of("10.0.0.0/8", "192.0.2.0/24"), "eth0", "192.0.2.5")
                         .get())
@@ -109,27 +106,23 @@ class OwnAddressTest {
     }
 
     @Test
-    @Tag("F21")
     void interfaceComesBeforeRoute() {
         assertThat(ownAddress(null, List.of(), "eth1", "192.0.2.5").get()).isEqualTo("10.1.2.3");
         assertThat(ownAddress(null, List.of(), null, "10.1.2.3").get()).isEqualTo("10.1.2.3");
     }
 
     @Test
-    @Tag("F21")
     void skipsContainerBridges() {
         assertThat(ownAddress(null, List.of(), null, "172.17.0.1").get()).isEqualTo("192.0.2.5");
         assertThat(ownAddress(null, List.of(), null, null).get()).isEqualTo("192.0.2.5");
     }
 
     @Test
-    @Tag("F21")
     void usesLoopbackOnlyIfRegistryIsOnLoopback() {
         assertThat(ownAddress(null, List.of(), null, "127.0.0.1").get()).isEqualTo("127.0.0.1");
     }
 
     @Test
-    @Tag("F21")
     void skipsLoopback() {
         assertThat(addressAmong(
                         nic("lo", true, "192.0.2.99"),
@@ -139,7 +132,6 @@ class OwnAddressTest {
     }
 
     @Test
-    @Tag("F21")
     void skipsLinkLocalAddresses() {
         NetworkInterfaceInfo eth0 = nic("eth0", false, "fe80::1", "2001:db8::5");
 
@@ -153,7 +145,6 @@ class OwnAddressTest {
     }
 
     @Test
-    @Tag("F21")
     void treatsFailedRouteProbeAsNoRoute() {
         List<String> interfaceNames = NetworkInterfaceInfo.listActive().stream()
                 .map(NetworkInterfaceInfo::name)
@@ -180,7 +171,6 @@ class OwnAddressTest {
     }
 
     @Test
-    @Tag("F21")
     void usesLoopbackLastIfRegistryIsLocalAgent() {
         OwnAddress loopbackOnlyHost = new OwnAddress(
                 null, List.of(), null, () -> List.of(nic("lo", true, "127.0.0.1")), () -> address("127.0.0.1"));
@@ -197,7 +187,6 @@ class OwnAddressTest {
     }
 
     @Test
-    @Tag("F21")
     void hostWithoutAddressIsReported() {
         OwnAddress detector = new OwnAddress(
                 null,
@@ -212,8 +201,8 @@ class OwnAddressTest {
                 .hasMessageContaining("Next: set the instance's host");
     }
 
+    /** Fault: An IPv6 address has missing or duplicate brackets, or includes a scope id (nacos#978). */
     @Test
-    @Tag("F22")
     void stripsIpv6Scope() throws UnknownHostException {
         InetAddress scopedAddress =
                 java.net.Inet6Address.getByAddress("x", address("2001:db8::7").getAddress(), 3);

@@ -139,8 +139,11 @@ class DiscoveryTest {
         assertThat(registry.fetches.size() - requestsBefore).isBetween(12, 15);
     }
 
+    /**
+     * Fault: Calls fail while the registry is down, although the client already knows the instances
+     * (smallrye-stork#231).
+     */
     @Test
-    @Tag("F26")
     void keepsStaleInstancesWhileRegistryIsDown() {
         CachedService users = watchWith(up("a"));
         registry.startOutage();
@@ -158,8 +161,6 @@ class DiscoveryTest {
     }
 
     @Test
-    @Tag("F11")
-    @Tag("F26")
     void unusableResponsesAreSurvived() {
         CachedService users = watchWith(up("a"));
         registry.failure = new IllegalStateException("a bug of a backend");
@@ -177,7 +178,6 @@ class DiscoveryTest {
     }
 
     @Test
-    @Tag("F11")
     void errorOfTheThreadPoolIsSurvived() {
         CachedService users = watchWith(up("a"));
         fixture.io = task -> {
@@ -195,7 +195,6 @@ class DiscoveryTest {
     }
 
     @ParameterizedTest(name = "a strategy that throws affects no other service, when it compiles: {0}")
-    @Tag("F11")
     @ValueSource(booleans = {true, false})
     void strategyThatThrowsAffectsNoOtherService(boolean throwsOnCompile) {
         fixture.policies.put(
@@ -217,8 +216,8 @@ class DiscoveryTest {
         assertThat(ids(users)).containsExactly("b");
     }
 
+    /** Fault: An older instance list arrives late and replaces a newer list. */
     @Test
-    @Tag("F14")
     void olderRevisionIsDropped() {
         CachedService users = watchWith(up("a"));
         ServiceView staleView = registry.setView("incarnation-1", 1, up("a"));
@@ -233,7 +232,6 @@ class DiscoveryTest {
     }
 
     @Test
-    @Tag("F14")
     void responseOfThePreviousIncarnationIsDropped() {
         CachedService users = watchWith(up("a"));
         registry.setView("incarnation-1", 9, up("dead"));
@@ -250,7 +248,6 @@ class DiscoveryTest {
     }
 
     @Test
-    @Tag("F20")
     void newIncarnationMayHaveLowRevisions() {
         CachedService users = watchWith(up("a"));
         registry.setAndPush("incarnation-1", 500, up("a"));
@@ -260,8 +257,8 @@ class DiscoveryTest {
         assertThat(ids(users)).containsExactly("a", "b");
     }
 
+    /** Fault: A client misses a metadata change because the instance's address is unchanged. */
     @Test
-    @Tag("F27")
     void detectsMetadataChange() {
         CachedService users = watchWith(up("a"));
         List<ServiceSnapshot> notifications = new ArrayList<>();
@@ -276,8 +273,8 @@ class DiscoveryTest {
                 .satisfies(s -> assertThat(s.revision()).isEqualTo(2));
     }
 
+    /** Fault: An instance restarts on another port, but callers keep using the old port (spring-cloud-commons#842). */
     @Test
-    @Tag("F28")
     void newAddressReplacesTheOld() {
         CachedService users = watchWith(instance("a").generation(1).port(1000).build());
 
@@ -335,7 +332,6 @@ class DiscoveryTest {
     }
 
     @Test
-    @Tag("F29")
     void evictsServicesWithoutInstances() {
         CachedService users = watchWith(up("a"));
         CachedService unknownService = fixture.watchService("unknown");
@@ -348,7 +344,6 @@ class DiscoveryTest {
     }
 
     @Test
-    @Tag("F29")
     @Tag("extended")
     void retainsNoStateOfRemovedInstances() {
         CachedService users = watchWith(up("stays"));

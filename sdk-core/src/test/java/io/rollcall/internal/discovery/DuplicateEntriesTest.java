@@ -21,14 +21,12 @@ import java.util.Set;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** A registry that lists one process under several ids. */
-@Tag("F79")
 class DuplicateEntriesTest {
     @AutoClose
     private final DiscoveryFixture fixture = new DiscoveryFixture();

@@ -9,13 +9,11 @@ import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** The heap is full for a while, just when the cache has to fetch a service and to reopen its watch. */
-@Tag("F11")
 class FullHeapTest {
     private final DiscoveryFixture fixture = new DiscoveryFixture();
     private final FakeDiscoveryBackend registry = fixture.registry;

@@ -14,7 +14,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Which removals take effect when a registry suddenly lists fewer instances. */
@@ -25,8 +24,8 @@ class RegistryLossTest {
     private final DiscoveryFixture fixture = new DiscoveryFixture();
     private final FakeDiscoveryBackend registry = fixture.registry;
 
+    /** Fault: A failing registry returns an empty list, and callers discard all their instances (nacos#10209). */
     @Test
-    @Tag("F12")
     void emptyListOfANewIncarnationRetainsInstances() {
         CachedService users = watchWith(up("a"));
 
@@ -38,7 +37,6 @@ class RegistryLossTest {
     }
 
     @Test
-    @Tag("F12")
     void retainsInstancesIfAllDisappearTogether() {
         CachedService users = watchWith(up("a"), up("b"), up("c"));
 
@@ -48,7 +46,6 @@ class RegistryLossTest {
     }
 
     @Test
-    @Tag("F12")
     void pulledEmptyListRetainsInstances() {
         registry.pushEnabled = false;
         CachedService users = watchWith(up("a"), up("b"));
@@ -60,8 +57,8 @@ class RegistryLossTest {
         assertThat(users.retainedInstances()).hasSize(2);
     }
 
+    /** Fault: The protection against empty lists never expires, so callers keep trying dead instances (dubbo#9623). */
     @Test
-    @Tag("F13")
     void endsRetentionAtTimeLimit() {
         CachedService users = watchWith(up("a"), up("b"));
         registry.setAndPush("incarnation-2", 0);
@@ -78,7 +75,6 @@ class RegistryLossTest {
     }
 
     @Test
-    @Tag("F13")
     void appliesRetentionLimitPerInstance() {
         CachedService users = watchWith(up("a"), up("b"));
         registry.setAndPush("incarnation-2", 0, up("b"));
@@ -93,7 +89,6 @@ class RegistryLossTest {
     }
 
     @Test
-    @Tag("F26")
     void pausesRetentionTimerWhileRegistryIsUnreachable() {
         CachedService users = watchWith(up("a"), up("b"));
         registry.setAndPush("incarnation-2", 0);
@@ -106,7 +101,6 @@ class RegistryLossTest {
     }
 
     @Test
-    @Tag("F26")
     void resumesRetentionTimerWhenRegistryReturns() {
         CachedService users = watchWith(up("a"), up("b"));
         registry.setAndPush("incarnation-2", 0);
@@ -124,7 +118,6 @@ class RegistryLossTest {
     }
 
     @Test
-    @Tag("F26")
     void crashLoopRemovesNoInstance() {
         CachedService users = watchWith(up("a"), up("b"));
 
@@ -140,7 +133,6 @@ class RegistryLossTest {
     }
 
     @Test
-    @Tag("F13")
     void accumulatesRetentionTimeAcrossOutages() {
         CachedService users = watchWith(up("a"), up("b"));
         registry.setAndPush("incarnation-2", 0);
@@ -184,7 +176,6 @@ class RegistryLossTest {
     }
 
     @Test
-    @Tag("F12")
     void keepsRetainedInstancesWhileOthersReturnOneByOne() {
         CachedService users = watchWith(up("a"), up("b"), up("c"));
 
@@ -251,7 +242,6 @@ class RegistryLossTest {
     }
 
     @Test
-    @Tag("F36")
     void preservesInstancesWhoseLeasesExpireOneByOne() {
         CachedService users = watchWith(up("a"), up("b"), up("c"), up("d"));
 
@@ -267,7 +257,6 @@ class RegistryLossTest {
     }
 
     @Test
-    @Tag("F36")
     void preservesInstanceIfExpiryIsReportedLater() {
         CachedService users = watchWith(up("a"), up("b"), up("c"));
         pushExpiry(2, List.of("a"), up("c"));
@@ -279,7 +268,6 @@ class RegistryLossTest {
     }
 
     @Test
-    @Tag("F36")
     void preservesInstanceThatExpiredBeforeOthers() {
         CachedService users = watchWith(up("a"), up("b"), up("c"));
         pushExpiry(2, List.of("a"), up("b"), up("c"));
@@ -291,7 +279,6 @@ class RegistryLossTest {
     }
 
     @Test
-    @Tag("F36")
     void preservesEarlyExpiredInstanceIfOtherExpiriesAreReportedLater() {
         CachedService users = watchWith(up("a"), up("b"), up("c"));
         pushExpiry(2, List.of("a"), up("b"), up("c"));
@@ -304,7 +291,6 @@ class RegistryLossTest {
     }
 
     @Test
-    @Tag("F36")
     void dropsInstancesIfRemovalIsReportedLater() {
         CachedService users = watchWith(up("a"), up("b"), up("c"));
         pushExpiry(2, List.of());
@@ -317,7 +303,6 @@ class RegistryLossTest {
     }
 
     @Test
-    @Tag("F36")
     void preservationEndsWhenMostAreBack() {
         CachedService users = watchWith(up("a"), up("b"), up("c"));
         pushExpiry(2, List.of("a", "b"), up("c"));
@@ -329,7 +314,6 @@ class RegistryLossTest {
     }
 
     @Test
-    @Tag("F36")
     void preservationIsBounded() {
         CachedService users = watchWith(up("a"), up("b"), up("c"));
         pushExpiry(2, List.of("a", "b", "c"));
@@ -342,7 +326,6 @@ class RegistryLossTest {
     }
 
     @Test
-    @Tag("F36")
     void removedFleetIsNotRetained() {
         CachedService users = watchWith(up("a"), up("b"));
 
@@ -353,7 +336,6 @@ class RegistryLossTest {
     }
 
     @Test
-    @Tag("F36")
     void dropsInstanceThatLeftAlongsideRemovedInstances() {
         CachedService users = watchWith(up("a"), up("b"), up("c"));
 

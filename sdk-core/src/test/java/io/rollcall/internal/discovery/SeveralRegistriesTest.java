@@ -28,7 +28,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -184,8 +183,6 @@ class SeveralRegistriesTest {
     }
 
     @Test
-    @Tag("F12")
-    @Tag("F26")
     void failureOfOneRegistryDoesNotAffectOther() {
         first.setView("x", 7, up("a"), up("b"));
         second.setView("y", 3, up("b"), up("c"));

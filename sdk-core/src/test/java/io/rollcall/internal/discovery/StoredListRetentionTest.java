@@ -17,7 +17,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -36,7 +35,6 @@ class StoredListRetentionTest {
     private CachedService users;
 
     @Test
-    @Tag("F12")
     void restartedCallerRetainsInstancesLikeRunningCaller() {
         DiscoveryFixture runningCaller = new DiscoveryFixture(time, directory);
         runningCaller.registry.setView(incarnation, 5, up("a"), up("b"), draining("c"));

@@ -22,7 +22,6 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -37,7 +36,6 @@ class UnconfirmedInstancesTest {
     private final FakeDiscoveryBackend registry = fixture.registry;
 
     @Test
-    @Tag("F36")
     void refusedConnectionDropsARetainedInstance() {
         CachedService users = watchWith(up("a"), up("b"), up("c"), up("d"));
         expire(2, List.of(up("d")), "a", "b", "c");
@@ -52,7 +50,6 @@ class UnconfirmedInstancesTest {
     }
 
     @Test
-    @Tag("F36")
     void refusedConnectionDropsAnInstanceLostInARestart() {
         CachedService users = watchWith(up("a"), up("b"));
         registry.setAndPush("incarnation-2", 0);
@@ -156,7 +153,6 @@ class UnconfirmedInstancesTest {
     }
 
     @Test
-    @Tag("F36")
     void deadInstancesDoNotEndPreservation() {
         CachedService users = watchWith(up("a"), up("b"), up("c"), up("d"));
         expire(2, List.of(up("d")), "a", "b", "c");
@@ -171,7 +167,6 @@ class UnconfirmedInstancesTest {
     @EnumSource(
             value = Outcome.class,
             names = {"UNREACHABLE", "CONNECTION_ERROR", "TIMEOUT", "GATEWAY_ERROR", "SERVER_ERROR"})
-    @Tag("F36")
     void otherFailuresDropNoInstance(Outcome outcome) {
         CachedService users = watchWith(up("a"), up("b"));
         expire(2, "a", "b");
@@ -182,7 +177,6 @@ class UnconfirmedInstancesTest {
     }
 
     @Test
-    @Tag("F36")
     void refusedConnectionDoesNotDropConfirmedInstance() {
         CachedService users = watchWith(up("a"), up("b"));
 
@@ -192,7 +186,6 @@ class UnconfirmedInstancesTest {
     }
 
     @Test
-    @Tag("F36")
     void restoresDroppedInstanceWhenRegistryConfirmsIt() {
         CachedService users = watchWith(up("a"), up("b"), up("c"), up("d"));
         expire(2, List.of(up("d")), "a", "b", "c");
@@ -208,7 +201,6 @@ class UnconfirmedInstancesTest {
     }
 
     @Test
-    @Tag("F36")
     void refusedConnectionDropsASuspect() {
         CachedService users = watchWith(up("a"), up("b"), up("c"));
         pushSuspects(2, Set.of("a", "b", "c"), up("a"), up("b"), up("c"));
@@ -229,7 +221,6 @@ class UnconfirmedInstancesTest {
 
     @ParameterizedTest
     @CsvSource({"7, 10.0.0.1", "0, 10.0.0.2"})
-    @Tag("F36")
     void successorOfADroppedSuspectIsServed(long generation, String host) {
         CachedService users = watchWith(up("a"), up("b"), up("c"));
         pushSuspects(2, Set.of("a", "b", "c"), up("a"), up("b"), up("c"));
@@ -243,7 +234,6 @@ class UnconfirmedInstancesTest {
     }
 
     @Test
-    @Tag("F36")
     void lateRefusalChangesNothing() {
         CachedService users = watchWith(up("a"), up("b"), up("c"));
         fixture.discovery.onConnectionRefused(up("b"));
@@ -261,7 +251,6 @@ class UnconfirmedInstancesTest {
     }
 
     @Test
-    @Tag("F36")
     void reportsOnlyUnconfirmedInstancesAsDropped() {
         CachedService users = watchWith(up("a"), up("b"), up("c"), up("d"));
         expire(2, List.of(up("d")), "a", "b", "c");
@@ -273,7 +262,6 @@ class UnconfirmedInstancesTest {
     }
 
     @Test
-    @Tag("F36")
     void droppedSuspectIsNotRetained() {
         CachedService users = watchWith(up("a"), up("b"), up("c"));
         pushSuspects(2, Set.of("a", "b", "c"), up("a"), up("b"), up("c"));
@@ -285,7 +273,6 @@ class UnconfirmedInstancesTest {
     }
 
     @Test
-    @Tag("F36")
     void fleetThatIsListedAsExpiredIsServed() {
         CachedService users = watchWith(up("a"), up("b"), up("c"), up("d"));
 
@@ -304,7 +291,6 @@ class UnconfirmedInstancesTest {
     }
 
     @Test
-    @Tag("F36")
     void expiredInstancesAreServedThoughTheyAreRemoved() {
         CachedService users = watchWith(up("a"), up("b"), up("c"));
         pushSuspects(2, Set.of("a", "b", "c"), down("a"), down("b"), down("c"));
@@ -317,7 +303,6 @@ class UnconfirmedInstancesTest {
     }
 
     @Test
-    @Tag("F36")
     void endsProtectionOfListedInstancesAtTimeLimit() {
         CachedService users = watchWith(up("a"), up("b"));
         pushSuspects(2, Set.of("a", "b"), down("a"), down("b"));
@@ -334,7 +319,6 @@ class UnconfirmedInstancesTest {
     }
 
     @Test
-    @Tag("F36")
     void doesNotTreatListedExpiredInstanceAsLost() {
         CachedService users = watchWith(up("a"), up("b"));
 
@@ -346,7 +330,6 @@ class UnconfirmedInstancesTest {
     }
 
     @Test
-    @Tag("F36")
     void newCallerAlsoUsesExpiredInstances() {
         registry.setView(view(1, Map.of(), Set.of("a", "b"), down("a"), down("b")));
 
@@ -356,7 +339,6 @@ class UnconfirmedInstancesTest {
     }
 
     @Test
-    @Tag("F36")
     void refusedConnectionMakesAListedInstanceDown() {
         CachedService users = watchWith(up("a"), up("b"), up("c"));
         pushSuspects(2, Set.of("a", "b", "c"), down("a"), down("b"), down("c"));
@@ -368,7 +350,6 @@ class UnconfirmedInstancesTest {
     }
 
     @Test
-    @Tag("F36")
     void protectionCanBeDisabled() {
         try (DiscoveryFixture noRetention = new DiscoveryFixture(1, Duration.ZERO)) {
             noRetention.registry.setView("incarnation-1", 1, up("a"), up("b"));
@@ -381,7 +362,6 @@ class UnconfirmedInstancesTest {
     }
 
     @Test
-    @Tag("F36")
     void notifiesListenersOfUnconfirmedAndDroppedInstances() {
         CachedService users = watchWith(up("a"), up("b"));
         UnconfirmedInstances bothRetained = new UnconfirmedInstances(Set.of("a", "b"), Set.of(), Set.of());

@@ -56,7 +56,6 @@ class UnknownServicesTest {
     }
 
     @Test
-    @Tag("F29")
     @Tag("extended")
     void boundsMemoryForManyDistinctNames() {
         registry.setView("incarnation-1", 1, up("a"));
@@ -74,7 +73,6 @@ class UnknownServicesTest {
     }
 
     @Test
-    @Tag("F29")
     @Tag("extended")
     void boundsRequestsForManyDistinctNames() {
         lookUpUnknownServices(FLOOD_SIZE);
@@ -92,7 +90,6 @@ class UnknownServicesTest {
     }
 
     @Test
-    @Tag("F20")
     @Tag("extended")
     void manyDistinctNamesOpenFewWatches() {
         IntStream.range(0, 3_000).forEach(i -> {

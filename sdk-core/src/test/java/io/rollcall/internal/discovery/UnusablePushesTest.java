@@ -22,7 +22,6 @@ class UnusablePushesTest {
     private final FakeDiscoveryBackend registry = fixture.registry;
 
     @Test
-    @Tag("F37")
     void fetchesServiceAfterUnusablePush() {
         CachedService users = watchService("users");
         watchService("orders");
@@ -39,7 +38,6 @@ class UnusablePushesTest {
     }
 
     @Test
-    @Tag("F37")
     void fetchesAgainIfUnusablePushArrivesDuringFetch() {
         CachedService users = watchService("users");
         registry.fetches.clear();
@@ -57,7 +55,6 @@ class UnusablePushesTest {
     }
 
     @Test
-    @Tag("F37")
     void rateLimitsFetches() {
         CachedService users = watchService("users");
         registry.fetches.clear();
@@ -72,7 +69,6 @@ class UnusablePushesTest {
     }
 
     @Test
-    @Tag("F37")
     void usablePushMakesFetchUnnecessary() {
         CachedService users = watchService("users");
         for (int i = 0; i < 1_000; i++) {
@@ -93,7 +89,6 @@ class UnusablePushesTest {
     }
 
     @Test
-    @Tag("F37")
     @Tag("extended")
     void staggersFetchesOfAllServicesIfAffectedServiceIsUnknown() {
         IntStream.range(0, 100).forEach(i -> {
@@ -128,8 +123,6 @@ class UnusablePushesTest {
     }
 
     @Test
-    @Tag("F12")
-    @Tag("F37")
     void keepsInstancesOfServiceThatRegistryRejects() {
         CachedService users = watchService("users");
         registry.fetches.clear();
@@ -146,7 +139,6 @@ class UnusablePushesTest {
     }
 
     @Test
-    @Tag("F37")
     void failuresOfAClosedWatchAreIgnored() {
         watchService("users");
         FakeDiscoveryBackend.OpenWatch oldWatch = registry.openWatches.get(0);
@@ -161,7 +153,6 @@ class UnusablePushesTest {
     }
 
     @Test
-    @Tag("F37")
     void unknownServicesAreIgnored() {
         watchService("users");
         registry.fetches.clear();

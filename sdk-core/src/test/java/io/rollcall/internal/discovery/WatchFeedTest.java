@@ -11,7 +11,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class WatchFeedTest {
@@ -172,7 +171,6 @@ class WatchFeedTest {
     }
 
     @Test
-    @Tag("F09")
     void reopensCompletedWatch() {
         registry.setView("incarnation-1", 1, up("a"));
         CachedService users = fixture.watchService("users");
@@ -186,7 +184,6 @@ class WatchFeedTest {
     }
 
     @Test
-    @Tag("F11")
     void retriesWatchAfterBackendError() {
         registry.setView("incarnation-1", 1, up("a"));
         registry.onWatch = () -> {
@@ -200,8 +197,8 @@ class WatchFeedTest {
         assertThat(registry.openWatches).hasSize(1);
     }
 
+    /** Fault: A watch returns immediately, and the client repeats it in a busy loop (consul#1244). */
     @Test
-    @Tag("F20")
     void rateLimitsWatchThatReturnsImmediately() {
         registry.pushEnabled = false;
         fixture.watchService("users");
@@ -213,7 +210,6 @@ class WatchFeedTest {
     }
 
     @Test
-    @Tag("F20")
     void rateLimitsWatchThatConnectsOnlyBriefly() {
         fixture.watchService("users");
         registry.watchRequests.clear();
@@ -226,8 +222,11 @@ class WatchFeedTest {
         assertThat(registry.watchRequests).hasSizeBetween(120, 400);
     }
 
+    /**
+     * Fault: A watch connection becomes half-open, or the registry watches only some of the requested services. For
+     * example, etcd's HTTP gateway stops reading requests from a stream after its first response.
+     */
     @Test
-    @Tag("F80")
     void replacesWatchWithoutKeepAlive() {
         fixture.watchService("users");
         OpenWatch stalledWatch = registry.openWatches.get(0);
@@ -240,7 +239,6 @@ class WatchFeedTest {
     }
 
     @Test
-    @Tag("F19")
     void fetchesAfterAnOutageAreSpread() {
         IntStream.range(0, 200).forEach(i -> {
             registry.setView("s-" + i, "incarnation-1", 1, up("a"));
@@ -262,7 +260,6 @@ class WatchFeedTest {
     }
 
     @Test
-    @Tag("F19")
     void refreshesAreSpread() {
         IntStream.range(0, 200).forEach(i -> {
             registry.setView("s-" + i, "incarnation-1", 1, up("a"));
@@ -280,8 +277,8 @@ class WatchFeedTest {
                 .hasSizeGreaterThanOrEqualTo(5);
     }
 
+    /** Fault: After an outage, all clients reconnect at the same time (nacos#8317). */
     @Test
-    @Tag("F19")
     void staggersClientReconnectsAfterOutage() {
         Set<Duration> requestTimes = new HashSet<>();
         for (int seed = 1; seed <= 20; seed++) {

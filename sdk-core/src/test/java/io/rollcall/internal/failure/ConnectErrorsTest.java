@@ -7,14 +7,12 @@ import java.net.ConnectException;
 import java.net.NoRouteToHostException;
 import java.net.SocketException;
 import java.net.SocketTimeoutException;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the classification of connect failures, using exceptions that are built like OkHttp's. */
 class ConnectErrorsTest {
 
     @Test
-    @Tag("F36")
     void distinguishesRefusalFromTimeout() {
         assertThat(ConnectErrors.isRefusal(connectFailure("Connection refused")))
                 .isTrue();
@@ -32,7 +30,6 @@ class ConnectErrorsTest {
     }
 
     @Test
-    @Tag("F36")
     void isRefusalOnlyIfAllAddressesRefuse() {
         IOException failure = connectFailure("Connection refused");
         failure.addSuppressed(connectFailure("Connection refused"));
@@ -43,7 +40,6 @@ class ConnectErrorsTest {
     }
 
     @Test
-    @Tag("F36")
     void refusalIsFoundAmongCauses() {
         Throwable wrapper =
                 new IllegalStateException(new IOException("I/O error", connectFailure("Connection refused")));

@@ -27,7 +27,6 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.sql.DataSource;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class HealthMonitorTest {
@@ -249,7 +248,6 @@ class HealthMonitorTest {
     }
 
     @Test
-    @Tag("F11")
     void checkWithoutAThreadIsRetried() {
         AtomicInteger executions = new AtomicInteger();
         setResult("db", Result.up());
@@ -268,7 +266,6 @@ class HealthMonitorTest {
     }
 
     @Test
-    @Tag("F11")
     void checksAgainAfterHeapWasFullAtStartOfRun() {
         AtomicBoolean heapFull = new AtomicBoolean(true);
         setResult("db", Result.up());
@@ -285,7 +282,6 @@ class HealthMonitorTest {
     }
 
     @Test
-    @Tag("F11")
     void checksAgainAfterHeapWasFullDuringRun() {
         AtomicBoolean heapFull = new AtomicBoolean(true);
         checks.put("db", () -> {

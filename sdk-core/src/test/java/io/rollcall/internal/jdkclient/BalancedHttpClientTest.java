@@ -56,7 +56,6 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import okhttp3.Dispatcher;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests typical uses of the JDK's client against real servers. */
@@ -208,7 +207,6 @@ class BalancedHttpClientTest {
     }
 
     @Test
-    @Tag("F32")
     void retriesRefusedConnectionOnOtherInstance() throws Exception {
         HttpInstance stoppedServer = start("u-0");
         ServiceInstance deadInstance = stoppedServer.instance().build();
@@ -361,7 +359,6 @@ class BalancedHttpClientTest {
     }
 
     @Test
-    @Tag("F32")
     void largeBodyOfUnknownLengthIsSentOnce() throws Exception {
         HttpInstance first = startUnavailableServer("u-1");
         HttpInstance second = startUnavailableServer("u-2");

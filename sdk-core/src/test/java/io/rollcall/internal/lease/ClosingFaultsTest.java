@@ -19,16 +19,15 @@ import java.io.IOException;
 import java.net.ConnectException;
 import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests the faults in docs/project/faults.md that concern closing a registration. */
+/** Tests the faults that concern closing a registration. */
 class ClosingFaultsTest extends RegistrarFixture {
 
+    /** Fault: A delayed status update restores an instance after it has deregistered (eureka#973). */
     @Test
-    @Tag("F01")
     void removalWaitsForRequestInFlight() {
         LeaseLoop loop = register(orders());
         time.advance(ofSeconds(1));
@@ -49,7 +48,6 @@ class ClosingFaultsTest extends RegistrarFixture {
     }
 
     @Test
-    @Tag("F01")
     void removesInstanceAfterRegistrationInFlight() {
         registry.beforeRequest(request -> registrar.closeAsync());
 
@@ -62,7 +60,6 @@ class ClosingFaultsTest extends RegistrarFixture {
     }
 
     @Test
-    @Tag("F01")
     void drainsInstanceAfterRegistrationInFlight() {
         registry.afterRequest(request -> {
             if (request.kind() == REGISTER) {
@@ -132,8 +129,7 @@ class ClosingFaultsTest extends RegistrarFixture {
         return new RegistryException(Kind.UNAVAILABLE, "unreachable", cause);
     }
 
-    @ParameterizedTest(
-            name = "F01 the response to a request that was under way does not delay the removal, failed: {0}")
+    @ParameterizedTest(name = "the response to a request that was under way does not delay the removal, failed: {0}")
     @ValueSource(booleans = {false, true})
     void pendingResponseDoesNotDelayRemoval(boolean fails) {
         LeaseLoop loop = register(orders());
@@ -152,8 +148,11 @@ class ClosingFaultsTest extends RegistrarFixture {
         assertThat(registry.requestTimes()).last().isEqualTo(ofSeconds(4));
     }
 
+    /**
+     * Fault: A status update that follows the deregistration leaves the instance listed as DOWN permanently
+     * (spring-cloud-netflix#1543).
+     */
     @Test
-    @Tag("F02")
     void nothingIsSentAfterTheRemoval() {
         LeaseLoop loop = register(orders());
         time.advance(ofSeconds(1));
@@ -171,8 +170,8 @@ class ClosingFaultsTest extends RegistrarFixture {
         assertThat(registry.requestKinds()).endsWith(DEREGISTER).containsOnlyOnce(DEREGISTER);
     }
 
+    /** Fault: A duplicate heartbeat task or a late response keeps a deregistered instance alive (nacos#1733). */
     @Test
-    @Tag("F03")
     void ignoresLateNotFoundAfterClose() {
         LeaseLoop loop = register(orders());
         time.advance(ofSeconds(1));
@@ -191,7 +190,6 @@ class ClosingFaultsTest extends RegistrarFixture {
     }
 
     @ParameterizedTest(name = "the response to a removal that was given up changes nothing, failed: {0}")
-    @Tag("F03")
     @ValueSource(booleans = {false, true})
     void ignoresResponseAfterClose(boolean fails) {
         LeaseLoop loop = register(orders());
@@ -210,8 +208,8 @@ class ClosingFaultsTest extends RegistrarFixture {
         assertThat(events).last().isEqualTo("DRAINING → ABANDONED");
     }
 
+    /** Fault: After reconnecting, a client registers instances that the application had deregistered (curator#685). */
     @Test
-    @Tag("F04")
     void doesNotRegisterRemovedInstanceAfterReconnect() {
         LeaseLoop loop = register(orders());
         time.advance(ofSeconds(1));
@@ -228,7 +226,6 @@ class ClosingFaultsTest extends RegistrarFixture {
     }
 
     @Test
-    @Tag("F04")
     void doesNotRegisterAgainAfterPauseWhileDraining() {
         RegistrarFixture longDrain = fixtureWith(new RegistrationConfig(null, ofMinutes(2), ofSeconds(5), false));
         LeaseLoop loop = longDrain.register(orders());
@@ -243,8 +240,11 @@ class ClosingFaultsTest extends RegistrarFixture {
         assertThat(loop.state()).isEqualTo(State.CLOSED);
     }
 
+    /**
+     * Fault: A failed deregistration cannot be retried, because the client has already discarded the instance
+     * (curator#1134).
+     */
     @Test
-    @Tag("F05")
     void failedRemovalIsRetried() {
         LeaseLoop loop = register(orders());
         time.advance(ofSeconds(1));
@@ -265,7 +265,6 @@ class ClosingFaultsTest extends RegistrarFixture {
     }
 
     @Test
-    @Tag("F05")
     void closeEndsAtTheDeadlineAndReportsTheFailure() {
         LeaseLoop loop = register(orders());
         time.advance(ofSeconds(1));
@@ -279,7 +278,6 @@ class ClosingFaultsTest extends RegistrarFixture {
     }
 
     @Test
-    @Tag("F63")
     void interruptedCloseIsFinishedInTheBackground() {
         LeaseLoop loop = register(orders());
         time.advance(ofSeconds(1));
@@ -294,8 +292,8 @@ class ClosingFaultsTest extends RegistrarFixture {
         assertThat(loop.state()).isEqualTo(State.CLOSED);
     }
 
+    /** Fault: An application stops its server while callers are still sending requests (spring-cloud-gateway#2923). */
     @Test
-    @Tag("F07")
     void drainsWaitsAndDeregistersBeforeClosingTransport() {
         LeaseLoop loop = register(orders());
         time.advance(ofSeconds(1));
@@ -312,7 +310,6 @@ class ClosingFaultsTest extends RegistrarFixture {
     }
 
     @Test
-    @Tag("F07")
     void drainingKeepsItsLease() {
         RegistrarFixture longDrain = fixtureWith(new RegistrationConfig(null, ofMinutes(2), ofSeconds(5), false));
         LeaseLoop loop = longDrain.register(orders());

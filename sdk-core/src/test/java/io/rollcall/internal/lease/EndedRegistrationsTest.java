@@ -12,7 +12,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class EndedRegistrationsTest extends RegistrarFixture {
@@ -37,7 +36,6 @@ class EndedRegistrationsTest extends RegistrarFixture {
     }
 
     @Test
-    @Tag("F05")
     void removesClosedInstanceAfterOutage() {
         closeDuringOutage(orders(), orders().toBuilder().id("o-2").build());
         assertThat(countRequestsInOneMinute()).as("one attempt per heartbeat").isBetween(11, 13);

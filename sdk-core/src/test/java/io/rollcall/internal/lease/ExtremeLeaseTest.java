@@ -8,7 +8,6 @@ import io.rollcall.registration.Registration.State;
 import io.rollcall.registry.Lease;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -16,6 +15,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Tests leases with extreme durations, and failed iterations of the registration loop. */
 class ExtremeLeaseTest extends RegistrarFixture {
 
+    /** Fault: An extreme lease duration or a persistent exception puts the client into a busy loop. */
     @ParameterizedTest
     @CsvSource({
         "9223372036854775807, 3074457345618258602",
@@ -23,7 +23,6 @@ class ExtremeLeaseTest extends RegistrarFixture {
         "2, 1",
         "86400001, 30000",
     })
-    @Tag("F40")
     void clampsExtremeLease(long ttlMillis, long heartbeatMillis) {
         registry.setLease(ofMillis(ttlMillis), ofMillis(heartbeatMillis));
         LeaseLoop loop = register(orders());
@@ -53,7 +52,6 @@ class ExtremeLeaseTest extends RegistrarFixture {
     }
 
     @Test
-    @Tag("F40")
     void backsOffAfterFailedIteration() {
         LeaseLoop loop = register(orders());
         time.advance(ofSeconds(1));

@@ -19,7 +19,6 @@ import io.rollcall.registry.RegistryBackend;
 import io.rollcall.testing.VirtualScheduler;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A lease that is lost between two heartbeats, over HTTP: time is virtual, requests are real. */
@@ -30,7 +29,6 @@ class LeaseLostTest {
     private final VirtualScheduler time = new VirtualScheduler();
 
     @Test
-    @Tag("F08")
     void lostLeaseRegistersAgain() {
         try (RegistryBackend backend =
                 new HttpRegistryProvider().create(registry.uri(), BackendContext.of(time, ofSeconds(60)))) {

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.rollcall.random.Randomness;
 import io.rollcall.registry.Lease;
 import java.time.Duration;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class LeaseTimingTest {
@@ -16,7 +15,6 @@ class LeaseTimingTest {
     private static final int FAILURE_COUNT = 40;
 
     @Test
-    @Tag("F16")
     void capsDelayAtHeartbeatIntervalWithoutLease() {
         LeaseTiming timing = new LeaseTiming(MAX_RANDOM, Duration.ofSeconds(1));
 
@@ -24,7 +22,6 @@ class LeaseTimingTest {
     }
 
     @Test
-    @Tag("F16")
     void capsDelayAtThirdOfTtl() {
         Lease lease = new Lease(Duration.ofSeconds(12), Duration.ofSeconds(4));
 
@@ -35,7 +32,6 @@ class LeaseTimingTest {
     }
 
     @Test
-    @Tag("F19")
     void addsJitterToHeartbeats() {
         Lease lease = new Lease(Duration.ofSeconds(30), Duration.ofSeconds(10));
 

@@ -90,7 +90,6 @@ class LiveRegistryTest {
     }
 
     @Test
-    @Tag("F08")
     void registersAgainAfterRegistryRestart() {
         LeaseLoop registration = register(registrar, orders(80));
         registration.awaitUp(ofSeconds(60));
@@ -102,7 +101,6 @@ class LiveRegistryTest {
     }
 
     @Test
-    @Tag("F15")
     void unresponsiveInstanceExpires() {
         LeaseLoop registration = register(registrar(ofSeconds(1)), orders(80));
         registration.awaitUp(ofSeconds(60));
@@ -114,8 +112,6 @@ class LiveRegistryTest {
     }
 
     @Test
-    @Tag("F01")
-    @Tag("F05")
     void closedInstanceIsGone() {
         LeaseLoop registration = register(registrar, orders(80));
         registration.awaitUp(ofSeconds(60));
@@ -127,7 +123,6 @@ class LiveRegistryTest {
     }
 
     @Test
-    @Tag("F18")
     void successorDoesNotWaitIfPredecessorClockWasAhead() {
         RegistrationRequest predecessor = RegistrationRequest.of("orders", "127.0.0.1", 79)
                 .id("o-1")
@@ -158,7 +153,6 @@ class LiveRegistryTest {
     }
 
     @Test
-    @Tag("F34")
     void registersWhenRegistryStartsLater() {
         registry.stop();
         LeaseLoop registration = register(registrar, orders(80));

@@ -17,16 +17,15 @@ import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Tests the faults in docs/project/faults.md that concern keeping a registration alive. */
+/** Tests the faults that concern keeping a registration alive. */
 class RegistrationFaultsTest extends RegistrarFixture {
 
+    /** Fault: Registering again restores outdated metadata (nacos#5831). */
     @Test
-    @Tag("F06")
     void registeringAgainSendsLatestMetadata() {
         LeaseLoop loop = register(orders());
         time.advance(ofSeconds(1));
@@ -46,7 +45,6 @@ class RegistrationFaultsTest extends RegistrarFixture {
     }
 
     @Test
-    @Tag("F06")
     void changeDuringARequestIsSentAfterIt() {
         LeaseLoop loop = register(orders());
         time.advance(ofSeconds(1));
@@ -64,8 +62,11 @@ class RegistrationFaultsTest extends RegistrarFixture {
                 .satisfies(instance -> assertThat(instance.weight()).isEqualTo(7));
     }
 
+    /**
+     * Fault: Startup hangs on a reverse DNS lookup, or the application registers the Docker bridge address
+     * (spring-cloud-commons#203).
+     */
     @Test
-    @Tag("F21")
     void retriesDetectionOfUnknownHost() {
         ServiceInstance hostlessInstance =
                 ServiceInstance.named("orders").port(8080).build();
@@ -90,8 +91,11 @@ class RegistrationFaultsTest extends RegistrarFixture {
         assertThat(loop.isUp()).isTrue();
     }
 
+    /**
+     * Fault: An internal error, such as a jar that is replaced at runtime, makes the heartbeat loop repeat without a
+     * delay.
+     */
     @Test
-    @Tag("F77")
     void backsOffIfFailureCannotBeLogged() {
         ownAddress = () -> {
             throw new IllegalStateException("host: none was found");
@@ -120,7 +124,6 @@ class RegistrationFaultsTest extends RegistrarFixture {
     }
 
     @Test
-    @Tag("F21")
     void keepsHostSetDuringDetection() {
         ownAddress = () -> {
             throw new IllegalStateException("host: none was found");
@@ -136,7 +139,6 @@ class RegistrationFaultsTest extends RegistrarFixture {
     }
 
     @Test
-    @Tag("F21")
     void unknownHostsHaveDifferentIds() {
         ownAddress = () -> {
             throw new IllegalStateException("host: none was found");
@@ -150,7 +152,6 @@ class RegistrationFaultsTest extends RegistrarFixture {
     }
 
     @Test
-    @Tag("F21")
     void unknownHostIsNotRemoved() {
         ownAddress = () -> {
             throw new IllegalStateException("host: none was found");
@@ -181,8 +182,8 @@ class RegistrationFaultsTest extends RegistrarFixture {
         assertThat(registry.requestKinds()).isEmpty();
     }
 
+    /** Fault: A registry restarts with no data, and the instances never register again (spring-cloud-consul#197). */
     @Test
-    @Tag("F08")
     void registersAgainAfterRegistryIsEmptied() {
         LeaseLoop loop = register(orders());
         time.advance(ofSeconds(25));
@@ -200,7 +201,6 @@ class RegistrationFaultsTest extends RegistrarFixture {
     }
 
     @Test
-    @Tag("F08")
     void selfCheckDetectsLostEntry() {
         register(orders());
         time.advance(ofSeconds(5));
@@ -214,8 +214,11 @@ class RegistrationFaultsTest extends RegistrarFixture {
                 .isEqualTo(11);
     }
 
+    /**
+     * Fault: After a network partition, a client mistakes the entry of an old session for its current entry, which then
+     * expires (dubbo#12646).
+     */
     @Test
-    @Tag("F10")
     void olderEntryIsReplaced() {
         registry.putEntry(orders().toBuilder().generation(1).host("10.9.9.9").build());
 
@@ -226,7 +229,6 @@ class RegistrationFaultsTest extends RegistrarFixture {
     }
 
     @Test
-    @Tag("F10")
     void newerGenerationSupersedes() {
         LeaseLoop loop = register(orders());
         time.advance(ofSeconds(1));
@@ -247,7 +249,6 @@ class RegistrationFaultsTest extends RegistrarFixture {
     }
 
     @Test
-    @Tag("F10")
     void olderGenerationCannotRemoveNewer() {
         LeaseLoop loop = register(orders());
         time.advance(ofSeconds(1));
@@ -263,7 +264,6 @@ class RegistrationFaultsTest extends RegistrarFixture {
     }
 
     @Test
-    @Tag("F11")
     void unexpectedExceptionDoesNotStopTheHeartbeats() {
         LeaseLoop loop = register(orders());
         time.advance(ofSeconds(5));
@@ -283,8 +283,8 @@ class RegistrationFaultsTest extends RegistrarFixture {
         assertThat(registry.requestKinds()).endsWith(RENEW);
     }
 
+    /** Fault: After heartbeats time out, the client backs off for so long that the lease expires. */
     @Test
-    @Tag("F16")
     void retriesAtLeastEveryThirdOfTtl() {
         registry.failWith(Kind.TIMEOUT);
         register(orders());
@@ -297,7 +297,6 @@ class RegistrationFaultsTest extends RegistrarFixture {
     }
 
     @Test
-    @Tag("F16")
     void keepsLeaseDuringShortOutage() {
         register(orders());
         for (int outage = 0; outage < 50; outage++) {
@@ -312,7 +311,6 @@ class RegistrationFaultsTest extends RegistrarFixture {
     }
 
     @Test
-    @Tag("F17")
     void longPauseIsFollowedByARegistration() {
         LeaseLoop loop = register(orders());
         time.advance(ofSeconds(12));
@@ -325,7 +323,6 @@ class RegistrationFaultsTest extends RegistrarFixture {
     }
 
     @Test
-    @Tag("F17")
     void leaseCountsFromWhenItsRenewalWasSent() {
         LeaseLoop loop = register(orders());
         time.advance(ofSeconds(1));
@@ -343,7 +340,6 @@ class RegistrationFaultsTest extends RegistrarFixture {
     }
 
     @Test
-    @Tag("F18")
     void wallClockDoesNotAffectHeartbeats() {
         register(orders());
         time.advance(ofSeconds(5));
@@ -358,7 +354,6 @@ class RegistrationFaultsTest extends RegistrarFixture {
     }
 
     @Test
-    @Tag("F18")
     void clockSetBackBeforeRestartDoesNotLockOut() {
         registry.putEntry(orders().toBuilder().generation(Long.MAX_VALUE).build());
         LeaseLoop loop = register(orders());
@@ -372,8 +367,6 @@ class RegistrationFaultsTest extends RegistrarFixture {
     }
 
     @Test
-    @Tag("F18")
-    @Tag("F28")
     void generationRisesThoughTheClockFalls() {
         LeaseLoop first = register(orders());
         time.advance(ofSeconds(1));
@@ -389,8 +382,8 @@ class RegistrationFaultsTest extends RegistrarFixture {
         assertThat(registry.registered()).containsExactly(second.instance());
     }
 
+    /** Fault: Two instances on the same host overwrite each other's entries (nacos#5863). */
     @Test
-    @Tag("F23")
     void instancesOfOneHostAreIndependent() {
         LeaseLoop first = register(
                 ServiceInstance.named("orders").host("10.0.0.1").port(8080).build());
@@ -405,8 +398,8 @@ class RegistrationFaultsTest extends RegistrarFixture {
         assertThat(registry.registered()).containsExactly(second.instance());
     }
 
+    /** Fault: An application cannot start while the registry is down (spring-cloud-consul#175). */
     @ParameterizedTest(name = "a registry that is {0} at start for an hour is joined when it is back")
-    @Tag("F34")
     @EnumSource(
             value = Kind.class,
             names = {"UNAVAILABLE", "TIMEOUT", "UNAUTHORIZED", "INVALID"})
@@ -437,7 +430,6 @@ class RegistrationFaultsTest extends RegistrarFixture {
     }
 
     @Test
-    @Tag("F11")
     void watchdogWakesALoopWithoutATimer() {
         LeaseLoop loop = register(orders());
         time.advance(ofSeconds(1));
@@ -454,8 +446,8 @@ class RegistrationFaultsTest extends RegistrarFixture {
         assertThat(loop.state()).isEqualTo(State.REGISTERED);
     }
 
+    /** Fault: Heartbeats stop unnoticed because a timer throws an exception or no thread is available (nacos#7461). */
     @Test
-    @Tag("F11")
     void errorOfTheThreadPoolIsSurvived() {
         LeaseLoop loop = register(orders());
         time.advance(ofSeconds(1));
@@ -472,7 +464,6 @@ class RegistrationFaultsTest extends RegistrarFixture {
     }
 
     @Test
-    @Tag("F11")
     void timersSurviveInternalException() {
         LeaseLoop loop = register(orders());
         time.advance(ofSeconds(1));
@@ -492,7 +483,6 @@ class RegistrationFaultsTest extends RegistrarFixture {
     }
 
     @Test
-    @Tag("F11")
     void listenerThatThrowsAffectsNothing() {
         onEvent = () -> {
             throw new IllegalStateException("a listener's bug");
@@ -507,7 +497,6 @@ class RegistrationFaultsTest extends RegistrarFixture {
     }
 
     @Test
-    @Tag("F11")
     void renewsAgainAfterHeapWasFull() {
         register(orders());
         time.advance(ofSeconds(1));
@@ -523,7 +512,6 @@ class RegistrationFaultsTest extends RegistrarFixture {
     }
 
     @Test
-    @Tag("F11")
     void appliesHealthChangeThatAnErrorInterrupted() {
         LeaseLoop loop = register(orders());
         health = Health.of(InstanceStatus.DOWN, "db");

@@ -15,7 +15,6 @@ import io.rollcall.registry.RegistryException.Kind;
 import io.rollcall.testing.ScriptedRegistry.RecordedRequest;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** How the results of health checks affect a registration. */
@@ -98,7 +97,6 @@ class RegistrationHealthTest extends RegistrarFixture {
     }
 
     @Test
-    @Tag("F06")
     void reRegistrationSendsTheNewestResult() {
         registerHealthyInstance();
         registry.failWith(Kind.UNAVAILABLE);
@@ -115,7 +113,6 @@ class RegistrationHealthTest extends RegistrarFixture {
     }
 
     @Test
-    @Tag("F02")
     void resultAfterTheRemovalIsNotSent() {
         LeaseLoop loop = registerHealthyInstance();
         loop.closeAsync();

@@ -21,7 +21,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -311,7 +310,6 @@ class RegistrationLoopTest extends RegistrarFixture {
     }
 
     @Test
-    @Tag("F33")
     void needsAPortAndNoWebServer() {
         register(ServiceInstance.named("worker").port(9000).build());
         time.runDue();

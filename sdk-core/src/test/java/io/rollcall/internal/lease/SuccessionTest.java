@@ -9,14 +9,13 @@ import io.rollcall.registry.RegistryException;
 import io.rollcall.registry.RegistryException.Kind;
 import io.rollcall.testing.ScriptedRegistry.RequestKind;
 import java.time.Duration;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests registering an id that a process with a higher generation already holds. */
 class SuccessionTest extends RegistrarFixture {
 
+    /** Fault: A change of the system clock expires leases, or lets an old process replace a new one (eureka#802). */
     @Test
-    @Tag("F18")
     void registersImmediatelyIfPredecessorClockWasAhead() {
         ServiceInstance predecessor = addEntryOfKilledProcess(Duration.ofHours(1));
         time.advance(ofSeconds(20));
@@ -32,7 +31,6 @@ class SuccessionTest extends RegistrarFixture {
     }
 
     @Test
-    @Tag("F10")
     void olderProcessDoesNotTakeOver() {
         registry.failWith(Kind.UNAVAILABLE);
         LeaseLoop olderLoop = register(orders());
@@ -47,7 +45,6 @@ class SuccessionTest extends RegistrarFixture {
     }
 
     @Test
-    @Tag("F10")
     void suspendedProcessDoesNotTakeOver() {
         registry.failWith(Kind.UNAVAILABLE);
         LeaseLoop suspendedLoop = register(orders());
@@ -65,7 +62,6 @@ class SuccessionTest extends RegistrarFixture {
     }
 
     @Test
-    @Tag("F10")
     void replacedProcessDoesNotComeBack() {
         LeaseLoop replacedLoop = register(orders());
         time.advance(ofSeconds(1));
@@ -80,7 +76,6 @@ class SuccessionTest extends RegistrarFixture {
     }
 
     @Test
-    @Tag("F40")
     void waitsForLeaseOfHighestGeneration() {
         registry.putEntry(orders().toBuilder().generation(Long.MAX_VALUE).build());
         time.advance(ofSeconds(20));
@@ -106,7 +101,6 @@ class SuccessionTest extends RegistrarFixture {
     }
 
     @Test
-    @Tag("F40")
     void backsOffIfRegistryAlwaysReportsHigherGeneration() {
         registry.beforeRequest(request -> {
             ServiceInstance newerEntry = request.instance().toBuilder()

@@ -26,7 +26,6 @@ import okhttp3.Request;
 import okhttp3.Response;
 import okhttp3.WebSocket;
 import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -38,7 +37,6 @@ class CallDrainOnSocketsTest {
     private final TestedService users = TestedService.onRealTime();
 
     @Test
-    @Tag("F62")
     void waitsForBodyOnlyWhileItIsRead() throws IOException {
         users.start(exchange -> sendPartialBodyAndHang(exchange, "text/plain"));
 
@@ -51,7 +49,6 @@ class CallDrainOnSocketsTest {
     }
 
     @ParameterizedTest
-    @Tag("F62")
     @CsvSource({"HTTP_1_1, false", "HTTP_1_1, true", "H2_PRIOR_KNOWLEDGE, false", "H2_PRIOR_KNOWLEDGE, true"})
     void waitsForRequestedBodyBeforeItsFirstByte(Protocol protocol, boolean followsJdkRules) throws IOException {
         MockWebServer server = new MockWebServer();
@@ -77,7 +74,6 @@ class CallDrainOnSocketsTest {
     }
 
     @Test
-    @Tag("F62")
     void waitsForBodyOfJdkClientBeforeItsFirstByte() throws Exception {
         users.start(exchange -> {
             exchange.sendResponseHeaders(200, 0);
@@ -97,7 +93,6 @@ class CallDrainOnSocketsTest {
     }
 
     @Test
-    @Tag("F62")
     void doesNotWaitForEventStream() throws IOException {
         users.start(exchange -> sendPartialBodyAndHang(exchange, "text/event-stream;charset=UTF-8"));
 
@@ -108,7 +103,6 @@ class CallDrainOnSocketsTest {
     }
 
     @Test
-    @Tag("F62")
     void doesNotWaitForWebSocket() throws IOException {
         users.start(WebSockets.echoServer());
         WebSockets.EventRecorder listener = new WebSockets.EventRecorder();

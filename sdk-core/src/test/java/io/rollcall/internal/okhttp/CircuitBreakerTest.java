@@ -21,7 +21,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import okhttp3.Call;
 import okhttp3.Response;
 import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -105,7 +104,6 @@ class CircuitBreakerTest {
     }
 
     @Test
-    @Tag("F29")
     void resetsBreakerWhenInstanceRestarts() throws IOException {
         HttpInstance onlyInstance = users.start(exchange -> HttpInstance.sendResponse(exchange, status, "answered"));
         get();

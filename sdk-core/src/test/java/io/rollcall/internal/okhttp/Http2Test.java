@@ -51,7 +51,6 @@ class Http2Test {
     }
 
     @Test
-    @Tag("F32")
     void retriesRefusedStreamOnOtherInstance() throws IOException {
         MockWebServer first = start(streamReset(REFUSED_STREAM));
         MockWebServer second = start(ok());
@@ -79,7 +78,6 @@ class Http2Test {
     }
 
     @Test
-    @Tag("F60")
     void retriesRefusedStreamOnOnlyInstance() throws IOException {
         MockWebServer onlyInstance = start(streamReset(REFUSED_STREAM), ok());
 
@@ -109,7 +107,6 @@ class Http2Test {
     }
 
     @Test
-    @Tag("F32")
     void retriesOnOtherInstanceAfterGoAway() throws IOException {
         try (GoAwayServer first = GoAwayServer.start()) {
             users.addInstance(ServiceInstance.named("users")
@@ -140,7 +137,6 @@ class Http2Test {
     }
 
     @Test
-    @Tag("F44")
     void refusedStreamOnReusedConnectionUsesNoAttempt() throws IOException {
         CountingDispatcher dispatcher = new CountingDispatcher();
         MockWebServer first = new MockWebServer();
@@ -174,7 +170,6 @@ class Http2Test {
     }
 
     @Test
-    @Tag("F44")
     void lostPooledConnectionUsesNoAttempt() throws IOException {
         MockWebServer first = start(ok(), disconnect(), ok());
         start(ok());
@@ -187,7 +182,6 @@ class Http2Test {
     }
 
     @Test
-    @Tag("F59")
     void returnsStatus408WithoutRetry() throws IOException {
         MockWebServer server = start(ok(), response(408), response(408), ok());
 

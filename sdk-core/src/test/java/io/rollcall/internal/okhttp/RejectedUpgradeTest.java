@@ -17,7 +17,6 @@ import mockwebserver3.MockWebServer;
 import okhttp3.ConnectionPool;
 import okhttp3.WebSocket;
 import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -32,7 +31,6 @@ class RejectedUpgradeTest {
 
     @ParameterizedTest
     @ValueSource(ints = {502, 503, 504})
-    @Tag("F32")
     void retriesRejectedUpgradeOnOtherInstance(int status) throws IOException {
         users.start(status);
         users.start(WebSockets.echoServer());

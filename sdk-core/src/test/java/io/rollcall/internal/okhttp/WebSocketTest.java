@@ -12,7 +12,6 @@ import okhttp3.OkHttpClient;
 import okhttp3.Response;
 import okhttp3.WebSocket;
 import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -52,7 +51,6 @@ class WebSocketTest {
     }
 
     @Test
-    @Tag("F32")
     void retriesRefusedConnectionOnOtherInstance() throws IOException {
         HttpInstance stoppedInstance = HttpInstance.start("users", "gone");
         stoppedInstance.close();

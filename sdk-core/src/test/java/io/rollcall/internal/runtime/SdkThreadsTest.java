@@ -17,13 +17,11 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class SdkThreadsTest {
 
     @Test
-    @Tag("F24")
     void closingEndsWaits() {
         SdkThreads threads = new SdkThreads();
         AtomicBoolean finished = new AtomicBoolean();
@@ -115,7 +113,6 @@ class SdkThreadsTest {
     }
 
     @Test
-    @Tag("F11")
     void retriesDelayedTaskOfBackendUntilThreadIsAvailable() {
         VirtualScheduler time = new VirtualScheduler();
         AtomicInteger attempts = new AtomicInteger();

@@ -41,7 +41,6 @@ import okhttp3.Response;
 import okhttp3.TlsVersion;
 import okio.BufferedSink;
 import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -60,8 +59,8 @@ class VanishedHostTest {
 
     private OkHttpClient client = users.client();
 
+    /** Fault: A host loses power, and nobody closes its pooled connections. A call waits 16 minutes, or forever. */
     @ParameterizedTest(name = "secure: {0}")
-    @Tag("F90")
     @ValueSource(booleans = {false, true})
     void movesGetAfterThreeRetransmissions(boolean secure) throws Exception {
         Certificate certificate = Certificate.of("users");

@@ -118,7 +118,6 @@ class CatalogWatchTest {
     }
 
     @Test
-    @Tag("F11")
     void keepsPollingAfterListenerError() {
         AtomicBoolean failing = new AtomicBoolean(true);
         ApplicationListener<HeartbeatEvent> failingListener = event -> {

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rollcall.model.ServiceInstance;
 import java.net.URI;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.cloud.client.loadbalancer.LoadBalancerUriTools;
 
@@ -25,7 +24,6 @@ class CloudInstanceTest {
     }
 
     @Test
-    @Tag("F22")
     void bracketsIpv6AddressOnce() {
         CloudInstance instance =
                 new CloudInstance(builder.host("2001:db8::5").port(8080).build());

@@ -13,7 +13,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
@@ -53,7 +52,6 @@ class RollcallReactiveDiscoveryClientTest {
     }
 
     @Test
-    @Tag("F37")
     void unreadableServiceDoesNotHideOtherServices() {
         registry.register(RegistrationRequest.of("a-broken-one", "127.0.0.1", 9).build());
         registry.register(RegistrationRequest.of("user-service", "127.0.0.1", 9).build());

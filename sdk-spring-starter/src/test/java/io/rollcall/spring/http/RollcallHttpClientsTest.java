@@ -299,7 +299,6 @@ class RollcallHttpClientsTest {
     }
 
     @Test
-    @Tag("F31")
     void doesNotBalanceUnqualifiedClients() {
         app.run(context -> {
             Clients clients = context.getBean(Clients.class);

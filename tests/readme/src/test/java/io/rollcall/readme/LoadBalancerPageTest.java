@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Runs the program of the page about the load balancer alone, with only the dependency that the page names. */
 @Tag("process")
 class LoadBalancerPageTest {
-    private static final Path PAGE = Path.of("../../docs/getting-started/load-balancer.md");
+    private static final Path PROGRAM = Path.of("../../examples/load-balancer/CacheClient.java");
     private static final Pattern LIBRARY =
             Pattern.compile(".*(loadbalancer.target.classes|(rollcall-loadbalancer|semver4j)-[\\w.-]+\\.jar)");
     private static final Pattern COUNTS = Pattern.compile("\\{large=(\\d+), small=(\\d+)}");
@@ -41,7 +41,7 @@ class LoadBalancerPageTest {
 
     @Test
     void programSelectsByMetadataAndWeightReportsOutcomesAndRetries() throws Exception {
-        String source = JavaExamples.of(PAGE).findFirst().orElseThrow().replace(BUILDER, BUILDER + TEST_SETTINGS);
+        String source = Files.readString(PROGRAM).replace(BUILDER, BUILDER + TEST_SETTINGS);
         String classPath = Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
                 .filter(LIBRARY.asMatchPredicate())
                 .collect(joining(File.pathSeparator));

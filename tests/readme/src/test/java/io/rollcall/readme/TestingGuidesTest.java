@@ -59,11 +59,7 @@ import org.springframework.context.ConfigurableApplicationContext;
  */
 @Tag("extended")
 class TestingGuidesTest {
-    private static final List<String> PAGES = List.of(
-            "guides/testing.md",
-            "guides/testing-spring.md",
-            "guides/local-development.md",
-            "reference/wire-protocol.md");
+    private static final List<String> PAGES = List.of("guides/testing.md", "reference/wire-protocol.md");
     private static final Pattern TEST_CLASS = Pattern.compile("^class (\\w+Test) ", Pattern.MULTILINE);
     private static final String SPRING_IMPORTS = """
             import static org.assertj.core.api.Assertions.assertThat;

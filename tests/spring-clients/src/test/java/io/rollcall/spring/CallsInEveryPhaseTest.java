@@ -27,7 +27,6 @@ import java.util.stream.Stream;
 import okhttp3.OkHttpClient;
 import okhttp3.Request;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -108,8 +107,11 @@ class CallsInEveryPhaseTest {
         }
     }
 
+    /**
+     * Fault: During shutdown, a process aborts outgoing calls that its remaining requests depend on (armeria#5470,
+     * scalecube-services#965).
+     */
     @ParameterizedTest
-    @Tag("F62")
     @MethodSource("phasesAndClients")
     void callsKnownAndNewService(Phase phase, Client client) {
         assertThat(OUTCOMES.get(newService(phase, client))).containsExactly("ok", "ok");

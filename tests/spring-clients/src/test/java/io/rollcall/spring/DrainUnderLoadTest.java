@@ -22,7 +22,6 @@ import okhttp3.OkHttpClient;
 import okhttp3.Request;
 import okhttp3.RequestBody;
 import okhttp3.Response;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.WebApplicationType;
 
@@ -41,7 +40,6 @@ class DrainUnderLoadTest {
     private volatile boolean finished;
 
     @Test
-    @Tag("F07")
     void noCallFails() {
         try (MockRegistry registry = Fleet.registry();
                 Fleet fleet = Fleet.start(registry, SERVICE, "1.0.0");

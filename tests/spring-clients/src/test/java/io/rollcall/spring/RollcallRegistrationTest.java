@@ -168,7 +168,6 @@ class RollcallRegistrationTest {
     }
 
     @Test
-    @Tag("F07")
     void deregistersBeforeTheWebServerStops() {
         ConfigurableApplicationContext app = TestApplication.start("order-service", uri);
         awaitRegistration("order-service");
@@ -184,7 +183,6 @@ class RollcallRegistrationTest {
     }
 
     @Test
-    @Tag("F24")
     void closingTheContextEndsAllThreads() {
         StartedThreads threads = new StartedThreads();
         threads.runTracked(() -> startCallAndClose(threads));
@@ -205,8 +203,11 @@ class RollcallRegistrationTest {
         }
     }
 
+    /**
+     * Fault: Registry requests use the application's load-balanced client, which itself depends on the registry
+     * (spring-cloud-netflix#4591).
+     */
     @Test
-    @Tag("F31")
     void appsHttpClientsAreNotUsed() {
         try (ConfigurableApplicationContext app = TestApplication.builder("order-service", uri)
                 .initializers(context -> {
@@ -221,8 +222,8 @@ class RollcallRegistrationTest {
         }
     }
 
+    /** Fault: An application without a web server never registers. */
     @Test
-    @Tag("F33")
     void registersWithoutWebServer() {
         try (ConfigurableApplicationContext app = startWithoutWeb("worker", uri, "rollcall.instance.port=7000")) {
             assertThat(app.getBean(RollcallRegistration.class).isRunning()).isTrue();
@@ -242,7 +243,6 @@ class RollcallRegistrationTest {
     }
 
     @Test
-    @Tag("F34")
     void startsWithoutTheRegistry() {
         registry.stop();
 
@@ -254,7 +254,6 @@ class RollcallRegistrationTest {
     }
 
     @Test
-    @Tag("F34")
     @Tag("extended")
     void failsFastIfConfigured() {
         registry.stop();

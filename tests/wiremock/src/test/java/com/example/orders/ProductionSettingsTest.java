@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Nested;
 import org.springframework.test.context.TestPropertySource;
 
 /**
- * Runs the tests of docs/guides/contract-tests.md with the YAML of docs/guides/production.md, including the blocks of
+ * Runs the tests of docs/getting-started/wiremock.md with the YAML of docs/guides/production.md, including the blocks of
  * all registries. Only the timeouts are longer, because the machine may be busy.
  */
 @TestPropertySource(properties = {
@@ -29,7 +29,7 @@ class ProductionSettingsTest {
         Files.writeString(folder.resolve("application.yaml"), yaml);
         Files.writeString(
                 folder.resolve("application.properties"),
-                findSnippets("contract-tests.md", "```properties\n(spring.profiles.*\n)```"));
+                findSnippets("../getting-started/wiremock.md", "```properties\n(spring.profiles.*\n)```"));
     }
 
     private static String findSnippets(String page, String regex) throws IOException {

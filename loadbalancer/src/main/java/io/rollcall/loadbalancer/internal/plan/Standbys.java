@@ -16,6 +16,12 @@ import java.util.Set;
  *
  * <p>A standby joins the pool with at most its own weight, so a small standby is not flooded. The broken instances keep
  * the excess calls that no standby takes. This class is not thread-safe.
+ *
+ * <p>If all primary instances fail only some calls, they can keep them, because an idle standby gives no comparison. If
+ * they reject calls, only a retry finds the standby, so a hash strategy needs more attempts than primary instances, and
+ * the calls return gradually. While an instance fails, a slow database or one tenant's 429 responses can look like
+ * overload. Excess calls skip a later route with another condition, and stop at one that is strict or uses
+ * {@code sameAs}.
  */
 final class Standbys {
     /** No further standby is added for a smaller fraction of the missing weight. */

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.within;
 
 import io.rollcall.time.VirtualTime;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class LatencyAverageTest {
@@ -67,7 +66,6 @@ class LatencyAverageTest {
     }
 
     @Test
-    @Tag("F56")
     void usesCallCancelledLateAsFirstSample() {
         average.recordAtLeast(300e6, START, TAU, 30e6);
 

@@ -25,6 +25,10 @@ import org.junit.jupiter.api.extension.ExtendWith;
  *
  * <p>To change the registry's settings, use {@link MockRegistryExtension#create(java.util.function.UnaryOperator)}.
  *
+ * <p>A test can also receive the registry's {@code URI}. In a parameterized test, the argument source takes precedence,
+ * and before JUnit 5.14 its {@code URI} must be the first parameter. A class with {@code @ResourceLock} gets no reset,
+ * so use {@code perMethod}.
+ *
  * @since 0.1
  */
 @Documented

@@ -82,8 +82,11 @@ class AccessLogTest {
         assertThat(lines()).anyMatch(line -> line.has("omitted"));
     }
 
+    /**
+     * Fault: The access log stops permanently after the disk fills up. A data file that contains {@code null} prevents
+     * the registry from starting. A corrupted digit in a snapshot sends calls to the wrong address.
+     */
     @Test
-    @Tag("F71")
     void resumesWritingAfterOutputFailure() {
         AtomicBoolean isFull = new AtomicBoolean(true);
         OutputStream disk = new OutputStream() {

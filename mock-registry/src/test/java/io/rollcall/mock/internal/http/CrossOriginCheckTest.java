@@ -7,7 +7,6 @@ import java.io.IOException;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -25,6 +24,10 @@ class CrossOriginCheckTest {
     @AutoClose
     private final MockRegistry registry = MockRegistry.start();
 
+    /**
+     * Fault: Any web page that a developer opens can register instances in a local registry, because browsers send
+     * forms and plain text without a CORS preflight.
+     */
     @ParameterizedTest(name = "{0}")
     @ValueSource(
             strings = {
@@ -36,7 +39,6 @@ class CrossOriginCheckTest {
                 "Sec-Fetch-Site: cross-site",
                 "Sec-Fetch-Site: cross-site\r\nSec-Fetch-Mode: navigate"
             })
-    @Tag("F65")
     void rejectsCrossOriginWrites(String header) throws IOException {
         for (String sentHeader : new String[] {header, "none: "}) {
             int status = sentHeader.equals(header) ? 403 : 200;
@@ -54,7 +56,6 @@ class CrossOriginCheckTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"/services", "/services/orders/instances", "/eureka/apps", "/v1/health/service/orders"})
-    @Tag("F65")
     void rejectsCrossOriginReads(String path) throws IOException {
         assertThat(status("GET " + path, "Sec-Fetch-Site: cross-site\r\nSec-Fetch-Mode: no-cors", ""))
                 .isEqualTo(403);

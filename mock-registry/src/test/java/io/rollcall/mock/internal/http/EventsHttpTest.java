@@ -10,7 +10,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class EventsHttpTest {
@@ -54,7 +53,6 @@ class EventsHttpTest {
     }
 
     @Test
-    @Tag("F15")
     void pushesExpiry() throws IOException {
         register("a", "a-1");
         clock.advance(Duration.ofMillis(500));
@@ -72,7 +70,6 @@ class EventsHttpTest {
     }
 
     @Test
-    @Tag("F20")
     void sendsNoEventIfNothingChanged() throws IOException {
         register("a", "a-1");
         try (EventStream stream = open("service=a")) {

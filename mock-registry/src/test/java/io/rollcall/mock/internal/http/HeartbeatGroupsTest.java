@@ -4,14 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rollcall.mock.internal.http.HeartbeatGroups.Member;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class HeartbeatGroupsTest {
     private final HeartbeatGroups groups = new HeartbeatGroups();
 
     @Test
-    @Tag("F38")
     void evictsLeastRecentlyUsedGroupsEvenIfEmpty() {
         List<Member> members = List.of(new Member("orders", "o-1", 1));
         groups.put("used", members);

@@ -9,7 +9,6 @@ import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -20,8 +19,8 @@ class HostPolicyTest {
     private final MockRegistry registry =
             MockRegistry.builder().allowedHosts("registry", "Registry.example.").start();
 
+    /** Fault: A web page uses DNS rebinding to control a registry on the developer's machine. */
     @ParameterizedTest(name = "{0}")
-    @Tag("F41")
     @ValueSource(
             strings = {
                 "evil.example",
@@ -48,7 +47,6 @@ class HostPolicyTest {
     }
 
     @Test
-    @Tag("F41")
     void rejectsWebUiRequestForUnknownHost() throws IOException {
         assertThat(send("GET /", "Host: evil.example"))
                 .startsWith("HTTP/1.1 421 ")
@@ -58,7 +56,6 @@ class HostPolicyTest {
     }
 
     @ParameterizedTest(name = "{0} is allowed")
-    @Tag("F41")
     @ValueSource(
             strings = {
                 "127.0.0.1",
@@ -78,14 +75,12 @@ class HostPolicyTest {
     }
 
     @Test
-    @Tag("F41")
     void errorNamesTheAllowedHostOption() throws IOException {
         assertThat(send("GET /services", "Host: evil.example"))
                 .contains("urn:rollcall:problem:unknown-host", "Host: evil.example (expected: ", "--allowed-host");
     }
 
     @Test
-    @Tag("F41")
     void allowsListeningHost() throws IOException {
         String name = InetAddress.getLocalHost().getHostName();
         try (MockRegistry namedRegistry = MockRegistry.builder().host(name).start();
@@ -95,7 +90,6 @@ class HostPolicyTest {
     }
 
     @Test
-    @Tag("F41")
     void allowsAnyHostWithWildcard() throws IOException {
         try (MockRegistry wildcardRegistry =
                 MockRegistry.builder().allowedHosts("*").start()) {

@@ -25,7 +25,6 @@ class InstanceLimitsTest {
     private final Contract contract = new Contract();
 
     @ParameterizedTest(name = "{0} {1}: {2}, {4}")
-    @Tag("F43")
     @CsvFileSource(
             files = "../mock-registry/contract/instance-limits.csv",
             delimiter = '|',

@@ -9,7 +9,6 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -76,7 +75,6 @@ class QueryHttpTest {
     }
 
     @Test
-    @Tag("F20")
     void unrelatedChangeKeepsTheTag() {
         String tag = api.get("/services/users/instances").header("ETag");
         String unknownServiceTag = api.get("/services/nobody/instances").header("ETag");

@@ -6,7 +6,6 @@ import io.rollcall.mock.MockRegistry;
 import io.rollcall.mock.clock.VirtualClock;
 import java.time.Duration;
 import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class RegistrationHttpTest {
@@ -42,7 +41,6 @@ class RegistrationHttpTest {
     }
 
     @Test
-    @Tag("F23")
     void derivesTheIdFromServiceAddressAndPort() {
         Api.Response first = api.register("{'serviceName':'orders','ip':'10.0.0.1','port':8080}");
         Api.Response second = api.register("{'serviceName':'orders','ip':'10.0.0.1','port':8081}");
@@ -55,7 +53,6 @@ class RegistrationHttpTest {
     }
 
     @Test
-    @Tag("F28")
     void newerGenerationReplaces() {
         api.register("{'serviceName':'orders','ip':'10.0.0.1','port':8080,'instanceId':'o-1','generation':1}");
         Api.Response response =

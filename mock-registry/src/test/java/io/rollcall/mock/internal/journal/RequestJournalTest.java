@@ -16,7 +16,6 @@ class RequestJournalTest {
     private static final long STRING_BYTES = 48;
 
     @Test
-    @Tag("F38")
     @Tag("extended")
     void shortNamesAreBoundedToo() {
         RequestJournal journal = new RequestJournal(VirtualClock.create(), 10_000);

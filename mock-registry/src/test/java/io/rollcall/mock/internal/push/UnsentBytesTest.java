@@ -8,7 +8,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class UnsentBytesTest {
@@ -17,7 +16,6 @@ class UnsentBytesTest {
     private final List<String> abortedClients = new ArrayList<>();
 
     @Test
-    @Tag("F38")
     void sharedBytesCountOnce() {
         byte[] sharedBody = new byte[60_000];
         UnsentBytes.Reservation first = reserve("a", sharedBody);
@@ -33,7 +31,6 @@ class UnsentBytesTest {
     }
 
     @Test
-    @Tag("F38")
     void evictsSlowestReadersFirst() {
         reserve("a", new byte[40_000]);
         clock.advance(Duration.ofMillis(500));
@@ -47,7 +44,6 @@ class UnsentBytesTest {
     }
 
     @Test
-    @Tag("F38")
     void doesNotEvictNewReaders() {
         reserve("a", new byte[60_000]);
 
@@ -57,7 +53,6 @@ class UnsentBytesTest {
     }
 
     @Test
-    @Tag("F38")
     void closingConnectionsCountToo() {
         UnsentBytes.Reservation first = reserve("a", new byte[90_000]);
         clock.advance(Duration.ofSeconds(2));

@@ -33,7 +33,6 @@ class InstanceStoreTest {
     }
 
     @Test
-    @Tag("F20")
     void unrelatedChangesLeaveTheRevision() {
         fixture.register("orders", "o-1");
         Snapshot snapshot = store.snapshot("orders");
@@ -58,7 +57,6 @@ class InstanceStoreTest {
     }
 
     @Test
-    @Tag("F27")
     void raisesRevisionOnMetadataChange() {
         fixture.register("orders", "o-1");
         store.register(
@@ -69,7 +67,6 @@ class InstanceStoreTest {
     }
 
     @Test
-    @Tag("F10")
     void olderGenerationCannotModifyInstance() {
         store.register(StoreFixture.instance("orders", "o-1").generation(2).build());
 
@@ -138,7 +135,6 @@ class InstanceStoreTest {
     }
 
     @Test
-    @Tag("F38")
     void enforcesMemoryLimit() {
         StoreFixture smallFixture = new StoreFixture(new StoreLimits(1_000, 100_000, 1_000_000));
         int registeredCount = 0;
@@ -163,8 +159,11 @@ class InstanceStoreTest {
         assertThat(smallFixture.store.bytes()).isZero();
     }
 
+    /**
+     * Fault: The registry stores an instance list that is too large for its clients, and the resulting errors block
+     * requests for all services.
+     */
     @Test
-    @Tag("F42")
     void enforcesSizeLimitPerService() {
         StoreFixture smallFixture = new StoreFixture(new StoreLimits(1_000, 1_000_000, 50_000));
         for (int i = 0; i < 4; i++) {
@@ -189,7 +188,6 @@ class InstanceStoreTest {
     }
 
     @Test
-    @Tag("F29")
     void evictsEmptyServicesWithoutLoweringRevisions() {
         fixture.register("first", "f-1");
         fixture.remove("first", "f-1");
@@ -210,7 +208,6 @@ class InstanceStoreTest {
     }
 
     @Test
-    @Tag("F38")
     @Tag("extended")
     void departuresAreBounded() {
         int services = 1_000;

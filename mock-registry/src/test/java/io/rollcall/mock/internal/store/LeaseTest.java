@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.rollcall.mock.instance.RegisteredStatus;
 import java.time.Duration;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class LeaseTest {
@@ -14,8 +13,8 @@ class LeaseTest {
 
     private final StoreFixture fixture = new StoreFixture().withSweeper();
 
+    /** Fault: A killed instance stays listed for twice its lease duration (eureka#1450). */
     @Test
-    @Tag("F15")
     void hidesExpiredInstanceBeforeSweep() {
         fixture.advance(Duration.ofMillis(300));
         fixture.register("orders", "o-1");
@@ -29,7 +28,6 @@ class LeaseTest {
     }
 
     @Test
-    @Tag("F15")
     void sweepRemovesExpiredInstanceAndNotifies() {
         fixture.register("orders", "o-1");
         fixture.changes.clear();
@@ -74,8 +72,8 @@ class LeaseTest {
         assertThat(fixture.ids("orders")).containsExactly("o-1");
     }
 
+    /** Fault: A registry process is paused, and then expires all instances when it resumes (nacos#7697). */
     @Test
-    @Tag("F17")
     void grantsGraceAfterAPause() {
         fixture.register("orders", "o-1");
         fixture.register("orders", "o-2");
@@ -92,7 +90,6 @@ class LeaseTest {
     }
 
     @Test
-    @Tag("F17")
     void graceDoesNotAddUp() {
         fixture.clock.pause(Duration.ofMinutes(10));
         fixture.register("orders", "o-1");
@@ -102,7 +99,6 @@ class LeaseTest {
     }
 
     @Test
-    @Tag("F17")
     void expiresNothingOnReadBeforeFirstSweep() {
         StoreFixture unswept = new StoreFixture();
         unswept.register("orders", "o-1");
@@ -122,7 +118,6 @@ class LeaseTest {
     }
 
     @Test
-    @Tag("F18")
     void clientTimestampDoesNotAffectLease() {
         fixture.store.register(
                 StoreFixture.instance("orders", "o-1").timestamp(Long.MAX_VALUE).build());

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class RecentChangesTest {
@@ -14,7 +13,6 @@ class RecentChangesTest {
     private final AtomicInteger totalCount = new AtomicInteger();
 
     @Test
-    @Tag("F38")
     void sharesLimitAcrossServices() {
         List<RecentChanges> services = new ArrayList<>();
         for (long capacity = RecentChanges.MAX_TOTAL; capacity >= 0; capacity -= CHANGES_PER_SERVICE) {

@@ -167,7 +167,6 @@ public abstract class ForeignResponsesContract {
 
     @ParameterizedTest
     @MethodSource("responses")
-    @Tag("F66")
     final void fetchRejectsForeignResponse(CannedResponse response) {
         handler = response;
 
@@ -201,7 +200,6 @@ public abstract class ForeignResponsesContract {
 
     @ParameterizedTest
     @MethodSource("responses")
-    @Tag("F66")
     final void watchRejectsForeignResponse(CannedResponse response) {
         handler = response;
         RecordingListener listener = new RecordingListener();
@@ -233,7 +231,6 @@ public abstract class ForeignResponsesContract {
 
     @Test
     @Tag("process")
-    @Tag("F67")
     final void limitsSizeOfCompressedResponse() throws Exception {
         List<byte[]> bombs = List.of(
                 gzipLargeArray("[", "{}"),

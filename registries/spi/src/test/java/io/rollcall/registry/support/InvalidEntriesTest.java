@@ -7,7 +7,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class InvalidEntriesTest {
@@ -15,7 +14,6 @@ class InvalidEntriesTest {
     private final InvalidEntries entries = new InvalidEntries("test", reports::put);
 
     @Test
-    @Tag("F37")
     void parserFailureDropsOnlyOneEntry() {
         InvalidEntries.Entries<Integer> result =
                 entries.read("orders", List.of("1", "x", "3"), InvalidEntriesTest::parse, Function.identity());

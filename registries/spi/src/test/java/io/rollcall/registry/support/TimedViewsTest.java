@@ -18,7 +18,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -45,7 +44,6 @@ class TimedViewsTest {
     }
 
     @Test
-    @Tag("F12")
     void infersRestartIfInstanceIsMissingAfterFailure() {
         ServiceView initialView = buildView("one", "other");
         failRequest(RegistryException.Kind.UNAVAILABLE);

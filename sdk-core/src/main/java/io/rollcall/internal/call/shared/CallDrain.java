@@ -18,6 +18,10 @@ import java.util.concurrent.TimeoutException;
  * <p>A response that is already open when the wait starts may be forgotten, so its caller gets only 200 ms to ask for
  * the body. A response that arrives during the wait counts as running until it has been read or closed.
  *
+ * <p>WebSockets and {@code text/event-stream} responses are not awaited, and an external host only until its response
+ * headers. After the wait, a blocking {@code service.call}, which Feign and {@code RestTemplate} use, continues and
+ * retries without a backoff.
+ *
  * <p><em>Concurrency:</em> one thread creates and starts this object. The checks then run on the scheduler, without
  * blocking a thread.
  */

@@ -36,6 +36,9 @@ import org.slf4j.LoggerFactory;
  * <p>Reading and writing never throw. Unreadable files are logged and ignored. This class logs one message when writes
  * start to fail, and another message when they succeed again.
  *
+ * <p>A file can look up to an hour older than its data. On Windows, a file cannot be replaced while another process
+ * reads it, so the write is repeated after the next fetch.
+ *
  * <p><em>Concurrency:</em> this class is thread-safe, and several processes can share the directory.
  */
 public final class SnapshotDirectory {

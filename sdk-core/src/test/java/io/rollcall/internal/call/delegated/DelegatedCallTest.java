@@ -32,7 +32,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -161,7 +160,6 @@ class DelegatedCallTest extends DelegatedCallFixture {
     }
 
     @Test
-    @Tag("F40")
     void reportsFailureWithCircularCauses() throws IOException {
         setInstanceCount(1);
         DelegatedCall call = call();

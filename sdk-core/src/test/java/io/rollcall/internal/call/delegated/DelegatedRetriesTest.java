@@ -21,7 +21,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -94,7 +93,6 @@ class DelegatedRetriesTest extends DelegatedCallFixture {
     }
 
     @Test
-    @Tag("F55")
     void refusedConnectionUsesNoAttemptOrBudget() throws IOException {
         setRetryPolicy(retry -> retry.attempts(2).budget(0).minPerSecond(0));
         setInstanceCount(5);
@@ -109,7 +107,6 @@ class DelegatedRetriesTest extends DelegatedCallFixture {
     }
 
     @Test
-    @Tag("F55")
     void countsRefusalsAsAttemptsIfAllInstancesRefuse() throws IOException {
         refusedConnectionUsesNoAttemptOrBudget();
 
@@ -121,7 +118,6 @@ class DelegatedRetriesTest extends DelegatedCallFixture {
     }
 
     @Test
-    @Tag("F55")
     void countsConnectTimeoutAsAttempt() throws IOException {
         setRetryPolicy(retry -> retry.attempts(2).budget(0).minPerSecond(0));
         IOException timeout = new SocketTimeoutException("Connect timed out");
@@ -138,7 +134,6 @@ class DelegatedRetriesTest extends DelegatedCallFixture {
     }
 
     @Test
-    @Tag("F55")
     void neverRetriesIfAttemptLimitIsOne() throws IOException {
         setRetryPolicy(retry -> retry.attempts(1));
 

@@ -13,7 +13,6 @@ import io.rollcall.random.Randomness;
 import io.rollcall.testing.VirtualScheduler;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests how long shutdown waits for outgoing calls. */
@@ -26,7 +25,6 @@ class CallDrainTest {
     private final OutgoingCalls outgoing = calls.outgoingCalls();
 
     @Test
-    @Tag("F62")
     void doesNotWaitIfIdle() {
         outgoing.recordStart();
         outgoing.recordEnd();
@@ -35,7 +33,6 @@ class CallDrainTest {
     }
 
     @Test
-    @Tag("F62")
     void waitsForConsecutiveCalls() {
         outgoing.recordStart();
         CompletableFuture<Boolean> drainResult = new CallDrain(calls).whenDrained(ofSeconds(10));

@@ -6,7 +6,6 @@ import io.rollcall.internal.address.AllowedNetworks;
 import io.rollcall.model.ServiceInstance;
 import java.net.Socket;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class ProbeEvictionTest {
@@ -16,7 +15,6 @@ class ProbeEvictionTest {
     private final Probes probes = new Probes(AllowedNetworks.DEFAULT);
 
     @Test
-    @Tag("F29")
     void dropsProbeOfEvictedService() {
         Probe customProbe = new Probe(USER, AllowedNetworks.DEFAULT, host -> List.of(), Socket::new, 1);
         probes.rememberProbe("users", customProbe);

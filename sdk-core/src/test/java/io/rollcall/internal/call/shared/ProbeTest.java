@@ -15,13 +15,11 @@ import java.net.SocketException;
 import java.util.List;
 import java.util.function.Supplier;
 import okhttp3.Dns;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class ProbeTest {
 
     @Test
-    @Tag("F43")
     void skipsAddressesOutsideAllowedNetworks() throws IOException {
         try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
             ServiceInstance instance = ServiceInstance.named("orders")

@@ -27,7 +27,6 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import java.util.zip.CRC32;
 import org.junit.jupiter.api.Assumptions;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -85,7 +84,6 @@ class SnapshotDirectoryTest {
     }
 
     @Test
-    @Tag("F11")
     void skipsOneWriteIfNoThreadIsAvailable() {
         AtomicBoolean lacksThreads = new AtomicBoolean(true);
         SnapshotFile file = new SnapshotFile(directory(REGISTRY), "users", time, time, task -> {
@@ -163,7 +161,6 @@ class SnapshotDirectoryTest {
     }
 
     @Test
-    @Tag("F71")
     void rejectsEveryTruncationAndEveryFlippedBit() throws IOException {
         SnapshotFormat format = new SnapshotFormat(List.of(REGISTRY), Duration.ofHours(24));
         directory(REGISTRY).write(view(1));
@@ -196,7 +193,6 @@ class SnapshotDirectoryTest {
     }
 
     @Test
-    @Tag("F71")
     void ignoresCorruptedFile() throws IOException {
         directory(REGISTRY).write(view(2));
         Files.writeString(file(), Files.readString(file()).replace("\"port\":2", "\"port\":3"));

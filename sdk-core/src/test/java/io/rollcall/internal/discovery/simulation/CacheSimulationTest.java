@@ -21,8 +21,8 @@ class CacheSimulationTest {
     @TempDir
     Path folder;
 
+    /** Fault: After a failover, a restart or a late response, a list stays wrong while its age looks fresh. */
     @Test
-    @Tag("F91")
     void keepsPromises() {
         Long singleSeed = Long.getLong("rollcall.fuzz.only");
         runSeeds(singleSeed == null ? LongStream.range(0, DEFAULT_SEEDS) : LongStream.of(singleSeed));

@@ -93,7 +93,9 @@ class CompanionRegistryTest {
     @TempDir
     Path folder;
 
-    /** Returns the exceptions that docs/registries/README.md#costs-of-a-second-registry lists, in the same order. */
+    /**
+     * Returns the exceptions that docs/registries/README.md#how-two-registries-work-together lists, in the same order.
+     */
     private static Set<Aspect> documentedCosts(Situation situation, Companion companion, boolean isFallback) {
         boolean failsLater = companion == Companion.DOWN_LATER || companion == Companion.HANGING_LATER;
         // An unreachable registry's last or stored list stays in use.

@@ -18,7 +18,6 @@ import okhttp3.Request;
 import okhttp3.RequestBody;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -49,9 +48,12 @@ class ExpectContinueTest {
         rejectingServer.close();
     }
 
+    /**
+     * Fault: A server rejects a request with {@code Expect: 100-continue}, and the client treats the unsent body as
+     * sent.
+     */
     @ParameterizedTest(name = "{0}, one-shot: {1}")
     @CsvSource({"POST, true", "POST, false", "PUT, true"})
-    @Tag("F61")
     void sendsUnwrittenBodyToOtherInstance(String method, boolean oneShot) throws IOException {
         RequestBody body =
                 oneShot ? new TestedService.OneShotBody() : RequestBody.create("once", MediaType.get("text/plain"));

@@ -28,7 +28,6 @@ import okhttp3.RequestBody;
 import okhttp3.Response;
 import okio.BufferedSink;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -72,9 +71,9 @@ class OkHttpRetryLoopTest {
         }
     }
 
+    /** Fault: A refused connection fails the call, although other instances are healthy (spring-cloud-gateway#3862). */
     @ParameterizedTest
     @ValueSource(strings = {"GET", "POST", "PUT"})
-    @Tag("F32")
     void retriesRefusedConnectionOnOtherInstance(String method) throws IOException {
         HttpInstance liveInstance = start("u-1");
         setInstances(deadInstance("u-0"), liveInstance.instance().build());

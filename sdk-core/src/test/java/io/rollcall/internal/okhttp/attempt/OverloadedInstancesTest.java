@@ -12,7 +12,6 @@ import java.io.IOException;
 import okhttp3.Request;
 import okhttp3.Response;
 import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -31,7 +30,6 @@ class OverloadedInstancesTest {
         "503, X-Rollcall-Refused, true, GET",
         "503, X-Rollcall-Refused, true, POST"
     })
-    @Tag("F82")
     void retriesRejectedRequestOnOtherInstance(int status, String header, String value, String method)
             throws IOException {
         users.start(status, header, value);
@@ -96,7 +94,6 @@ class OverloadedInstancesTest {
     }
 
     @Test
-    @Tag("F82")
     void returnsFirstResponseIfQuotaIsExhausted() throws IOException {
         HttpInstance first = users.start(429, "Retry-After", "30");
         HttpInstance second = users.start(429, "Retry-After", "60");
@@ -115,7 +112,6 @@ class OverloadedInstancesTest {
 
     @ParameterizedTest
     @CsvSource({"/report, x-plan, free", "/users?as=pdf, x-plan, free", "/users, x-tenant, 7"})
-    @Tag("F89")
     void suppressesRetriesOnlyForRequestsOverQuota(String url, String header, String value) throws IOException {
         HttpInstance first = users.start(429);
         HttpInstance second = users.start(exchange -> {

@@ -16,7 +16,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import okhttp3.Response;
 import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests calls to instances that shed load. */
@@ -26,8 +25,8 @@ class SheddingInstancesTest {
     @AutoClose
     private final TestedService users = TestedService.onRealTime();
 
+    /** Fault: An overloaded instance rejects a {@code POST}, and the caller cannot tell whether a retry is safe. */
     @Test
-    @Tag("F85")
     void retriesShedRequestsOnInstanceWithCapacity() {
         CountDownLatch allArrived = new CountDownLatch(4);
         HttpInstance first = users.start(sheddingHandler(2, allArrived));

@@ -23,7 +23,6 @@ import okhttp3.Request;
 import okhttp3.RequestBody;
 import okhttp3.Response;
 import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -39,7 +38,6 @@ class StatusRetryTest {
 
     @ParameterizedTest
     @ValueSource(ints = {502, 503, 504})
-    @Tag("F32")
     void retriesGatewayErrorOnOtherInstance(int status) throws IOException {
         users.start(status);
         users.start();
@@ -220,7 +218,6 @@ class StatusRetryTest {
     }
 
     @Test
-    @Tag("F32")
     void retryAfterOfAnotherInstanceDelaysNoRetry() {
         useVirtualTime();
         users.start(503, "Retry-After", "1");

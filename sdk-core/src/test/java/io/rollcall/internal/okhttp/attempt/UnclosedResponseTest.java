@@ -29,8 +29,11 @@ class UnclosedResponseTest {
         OKHTTP_LOG.setFilter(entry -> !String.valueOf(entry.getMessage()).contains(URL));
     }
 
+    /**
+     * Fault: An application does not close a response, and another call reads the remaining bytes as its own response
+     * (okhttp#9240).
+     */
     @Test
-    @Tag("F87")
     @Tag("extended")
     void leakedBodyDoesNotReachOtherCalls() throws IOException {
         users.start();

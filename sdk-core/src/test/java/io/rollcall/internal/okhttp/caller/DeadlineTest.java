@@ -41,7 +41,6 @@ class DeadlineTest {
     private TestedService users = TestedService.onRealTime();
 
     @Test
-    @Tag("F32")
     void retriesOnOtherInstanceAfterAttemptTimeout() {
         useVirtualTime(policy -> policy.attemptTimeout(TIMEOUT));
         HttpInstance hangingInstance = users.startHanging();
@@ -58,7 +57,6 @@ class DeadlineTest {
     }
 
     @Test
-    @Tag("F49")
     void doesNotCountTimeoutAsConnectionFailure() {
         useVirtualTime(policy -> policy.attemptTimeout(TIMEOUT).retry(retry -> retry.attempts(1)));
         HttpInstance hangingInstance = users.startHanging();
@@ -202,7 +200,6 @@ class DeadlineTest {
     }
 
     @Test
-    @Tag("F32")
     @Tag("extended")
     void retriesOnOtherInstanceAfterReadTimeout() throws IOException {
         users.startHanging();

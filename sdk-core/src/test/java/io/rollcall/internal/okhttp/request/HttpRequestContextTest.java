@@ -12,7 +12,6 @@ import okhttp3.HttpUrl;
 import okhttp3.MediaType;
 import okhttp3.Request;
 import okhttp3.RequestBody;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class HttpRequestContextTest {
@@ -54,7 +53,6 @@ class HttpRequestContextTest {
     }
 
     @Test
-    @Tag("F50")
     void queryParameterWithoutAValueIsEmpty() {
         RequestContext context = contextOf(
                 new Request.Builder().url("http://users/?debug&a=&b=1").build());
@@ -66,7 +64,6 @@ class HttpRequestContextTest {
     }
 
     @Test
-    @Tag("F50")
     void headerThatIsSentTwiceIsJoined() {
         RequestContext context = contextOf(REQUEST.newBuilder()
                 .addHeader("X-Group", "a")
@@ -80,7 +77,6 @@ class HttpRequestContextTest {
     }
 
     @Test
-    @Tag("F50")
     void headersThatOkHttpAddsAreSeen() {
         HttpUrl url = HttpUrl.get("http://users/");
         CookieJar jar = new CookieJar() {

@@ -27,7 +27,6 @@ import okhttp3.OkHttpClient;
 import okhttp3.Request;
 import okhttp3.Response;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -52,9 +51,12 @@ class NamesInUrlsTest {
         servers.forEach(HttpInstance::close);
     }
 
+    /**
+     * Fault: A service is not found if its name has different capitalization, contains dots, or is followed by a port
+     * (consul#9144, apisix#13781).
+     */
     @ParameterizedTest
     @ValueSource(strings = {"UserService", "com.acme.Users", "userservice"})
-    @Tag("F51")
     void declaredServiceIsFound(String name) throws IOException {
         start("UserService");
         start("com.acme.Users");
@@ -63,7 +65,6 @@ class NamesInUrlsTest {
     }
 
     @Test
-    @Tag("F51")
     void watchedServiceIsFound() throws IOException {
         start("org.acme.Orders");
         watchedServices.add("org.acme.Orders");
@@ -74,7 +75,6 @@ class NamesInUrlsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"OrderService", "org.acme.orders"})
-    @Tag("F51")
     void registeredServiceIsFound(String name) throws IOException {
         start(name);
         registeredServices = List.of("others", name);
@@ -101,7 +101,6 @@ class NamesInUrlsTest {
     }
 
     @Test
-    @Tag("F51")
     void explainsFailureIfUrlHasPort() throws IOException {
         start("user-service");
 
@@ -114,7 +113,6 @@ class NamesInUrlsTest {
     }
 
     @Test
-    @Tag("F51")
     void portCanBeIgnored() throws IOException {
         clients.close();
         clients = clients(PortInUrl.IGNORE);

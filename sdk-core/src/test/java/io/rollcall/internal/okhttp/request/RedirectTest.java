@@ -37,7 +37,6 @@ import okhttp3.OkHttpClient;
 import okhttp3.Request;
 import okhttp3.Response;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -63,8 +62,8 @@ class RedirectTest {
         servers.forEach(HttpInstance::close);
     }
 
+    /** Fault: The target of a redirect fails, and the instance that sent the redirect is penalized (okhttp#5910). */
     @Test
-    @Tag("F47")
     void redirectToAServiceIsBalanced() throws IOException {
         setInstances(users, startRedirector(302, "http://orders/7?full"));
         HttpInstance stoppedInstance = start("orders", "o-0", exchange -> {});
@@ -90,7 +89,6 @@ class RedirectTest {
     }
 
     @Test
-    @Tag("F47")
     void doesNotBlameInstanceIfRedirectTargetIsDown() {
         HttpInstance stoppedHost = start("closed", "c-1", exchange -> {});
         stoppedHost.close();
@@ -129,7 +127,6 @@ class RedirectTest {
     }
 
     @Test
-    @Tag("F47")
     void rejectsRedirectFromOtherHostToService() {
         HttpInstance otherHost = startRedirector(302, "http://orders/7");
         setInstances(orders, start("orders", "o-1", exchange -> HttpInstance.sendResponse(exchange, 200, "order 7")));
@@ -142,7 +139,6 @@ class RedirectTest {
     }
 
     @Test
-    @Tag("F47")
     void failsOnRedirectLoop() {
         setInstances(users, startRedirector(302, "/again"));
 
@@ -156,7 +152,6 @@ class RedirectTest {
     }
 
     @Test
-    @Tag("F47")
     void followsHttpsRedirectOnlyToSecureInstance() throws Exception {
         Certificate certificate = Certificate.shared("users");
         HttpInstance plainInstance = startRedirector(302, "https://users/");
@@ -184,7 +179,6 @@ class RedirectTest {
 
     @ParameterizedTest(name = "{0}: {1}")
     @CsvSource({"307, POST order", "308, POST order", "302, 'GET '", "303, 'GET '"})
-    @Tag("F47")
     void keepsMethodAndBodyOnlyFor307And308(int status, String expected) throws IOException {
         setInstances(users, startRedirector(status, "http://orders/"));
         setInstances(orders, start("orders", "o-1", RedirectTest::echo));
@@ -227,7 +221,6 @@ class RedirectTest {
     }
 
     @Test
-    @Tag("F47")
     void oneShotBodyIsNotRedirected() throws IOException {
         setInstances(users, startRedirector(307, "http://orders/"));
         HttpInstance order = start("orders", "o-1", RedirectTest::echo);
@@ -270,7 +263,6 @@ class RedirectTest {
     }
 
     @Test
-    @Tag("F47")
     void jdkClientFollowsRedirectToService() throws Exception {
         setInstances(users, startRedirector(302, "http://orders/7"));
         setInstances(orders, start("orders", "o-1", exchange -> HttpInstance.sendResponse(exchange, 200, "order 7")));

@@ -27,7 +27,6 @@ import okhttp3.Request;
 import okhttp3.RequestBody;
 import okhttp3.Response;
 import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -54,9 +53,11 @@ class RoutedCallTest {
         users.addInstance(beta.instance().version("2.0.0").build());
     }
 
+    /**
+     * Fault: Routes match against a different request than the server receives (yarp#2568, envoy#29317, okhttp#2774).
+     */
     @ParameterizedTest
     @ValueSource(strings = {"OkHttp", "java.net.http"})
-    @Tag("F50")
     void routesSeeWhatTheServerSees(String client) throws Exception {
         start();
         boolean jdk = client.equals("java.net.http");
@@ -88,7 +89,6 @@ class RoutedCallTest {
     }
 
     @Test
-    @Tag("F50")
     void routesSeeTheJarsCookies() throws IOException {
         start();
         HttpUrl url = HttpUrl.get("http://users/");

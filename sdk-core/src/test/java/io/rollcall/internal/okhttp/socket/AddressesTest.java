@@ -19,7 +19,6 @@ import okhttp3.OkHttpClient;
 import okhttp3.Request;
 import okhttp3.Response;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -43,7 +42,6 @@ class AddressesTest {
 
     @ParameterizedTest(name = "addresses at the same time: {0}")
     @ValueSource(booleans = {true, false})
-    @Tag("F49")
     void allAddressesAreTried(boolean fastFallback) throws IOException {
         startInstance(ok(), ok());
         OkHttpClient client = client(fastFallback);
@@ -56,7 +54,6 @@ class AddressesTest {
     }
 
     @Test
-    @Tag("F49")
     void probeTriesAllAddresses() throws IOException {
         startInstance(
                 ok(),

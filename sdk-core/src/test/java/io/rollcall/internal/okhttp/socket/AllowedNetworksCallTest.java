@@ -25,7 +25,6 @@ import okhttp3.OkHttpClient;
 import okhttp3.Request;
 import okhttp3.Response;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests an instance whose host resolves to another loopback address while only 127.0.0.1 is allowed. */
@@ -46,7 +45,6 @@ class AllowedNetworksCallTest {
     }
 
     @Test
-    @Tag("F43")
     void retriesOnOtherInstanceIfAddressIsForbidden() throws IOException {
         addForbiddenInstance(0);
         users.start();
@@ -58,7 +56,6 @@ class AllowedNetworksCallTest {
     }
 
     @Test
-    @Tag("F43")
     void explainsForbiddenAddress() throws IOException {
         addForbiddenInstance(0);
 
@@ -72,7 +69,6 @@ class AllowedNetworksCallTest {
     }
 
     @Test
-    @Tag("F43")
     void literalAddressIsChecked() throws IOException {
         forbiddenServer.start(InetAddress.getByName(otherAddress), 0);
         users.addInstance(instance(otherAddress, forbiddenServer.getPort()));
@@ -82,7 +78,6 @@ class AllowedNetworksCallTest {
     }
 
     @Test
-    @Tag("F43")
     void callsOnlyAllowedAddressOfHost() throws IOException {
         addresses = List.of(otherAddress, "127.0.0.1");
         try (MockWebServer allowedServer = new MockWebServer()) {
@@ -96,7 +91,6 @@ class AllowedNetworksCallTest {
     }
 
     @Test
-    @Tag("F43")
     void attemptsOfHedgedCallsAreChecked() throws IOException {
         TestedService service = TestedService.on(
                 CallRuntime.real(),
@@ -117,7 +111,6 @@ class AllowedNetworksCallTest {
     }
 
     @Test
-    @Tag("F43")
     void probeIsChecked() throws IOException {
         addresses = List.of("127.0.0.1");
         try (MockWebServer allowedServer = new MockWebServer()) {

@@ -38,7 +38,6 @@ import okhttp3.Response;
 import okio.BufferedSink;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -84,9 +83,9 @@ class HalfOpenConnectionTest {
         server.close();
     }
 
+    /** Fault: A dead HTTP/2 connection stays in use if callers implement timeouts by cancelling calls (okhttp#3146). */
     @ParameterizedTest(name = "secure: {0}")
     @ValueSource(booleans = {false, true})
-    @Tag("F58")
     void replacesConnectionAfterAttemptTimeout(boolean secure) throws Exception {
         startInstance(secure, policy -> policy.attemptTimeout(TIMEOUT));
         assertThat(call("/").join()).isEqualTo("200");
@@ -100,7 +99,6 @@ class HalfOpenConnectionTest {
     }
 
     @Test
-    @Tag("F58")
     void replacesConnectionAfterCallTimeout() throws Exception {
         startInstance(false, policy -> policy.timeout(TIMEOUT));
         assertThat(call("/").join()).isEqualTo("200");
@@ -112,7 +110,6 @@ class HalfOpenConnectionTest {
     }
 
     @Test
-    @Tag("F58")
     void replacesConnectionAfterHedgesWin() throws Exception {
         startInstance(false, policy -> policy.hedging(Hedging.after(TIMEOUT)));
         users.addInstance(instance("direct", server.getPort()).build());
@@ -129,7 +126,6 @@ class HalfOpenConnectionTest {
     }
 
     @Test
-    @Tag("F58")
     void keepsRunningCallsOnReplacedConnection() throws Exception {
         startInstance(false, policy -> policy.attemptTimeout(TIMEOUT));
         assertThat(call("/").join()).isEqualTo("200");
@@ -147,7 +143,6 @@ class HalfOpenConnectionTest {
     }
 
     @Test
-    @Tag("F58")
     void keepsConnectionIfAnyCallGetsResponse() throws Exception {
         startInstance(false, policy -> policy.attemptTimeout(TIMEOUT));
         assertThat(call("/").join()).isEqualTo("200");
@@ -166,7 +161,6 @@ class HalfOpenConnectionTest {
 
     /** The flow-control window allows the whole body, so only the full socket buffer blocks the client. */
     @Test
-    @Tag("F58")
     void timesOutUploadThatServerDoesNotRead() throws Exception {
         try (ServerSocket stalledServer = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             users = TestedService.on(CallRuntime.virtual(time), policy -> policy.timeout(TIMEOUT));
@@ -192,7 +186,6 @@ class HalfOpenConnectionTest {
     }
 
     @Test
-    @Tag("F58")
     void keepsSlowUploadIfOtherCallIsCancelled() throws Exception {
         try (ServerSocket slowServer = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             users = TestedService.on(CallRuntime.virtual(time), policy -> policy);

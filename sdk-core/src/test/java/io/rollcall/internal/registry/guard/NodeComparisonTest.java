@@ -19,7 +19,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class NodeComparisonTest {
@@ -45,8 +44,8 @@ class NodeComparisonTest {
         return registry;
     }
 
+    /** Fault: A Nacos node is cut off from its peers, and responds with empty lists. */
     @Test
-    @Tag("F92")
     void leavesNodeThatIsOutvotedTwice() {
         GuardedRegistry registry = connect(first, second, third);
         time.advance(Duration.ofSeconds(4));

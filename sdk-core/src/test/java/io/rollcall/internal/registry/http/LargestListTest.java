@@ -17,7 +17,6 @@ import org.junit.jupiter.api.Test;
 class LargestListTest {
 
     @Test
-    @Tag("F42")
     void largestListCanBeRead() {
         BackendContext context = BackendContext.of(TimeSource.system(), Duration.ofMinutes(5));
         try (MockRegistry registry = MockRegistry.builder()

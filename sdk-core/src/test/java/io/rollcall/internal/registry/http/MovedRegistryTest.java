@@ -28,7 +28,6 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A watched registry whose name resolves to another address while the old one still responds. */
@@ -181,7 +180,6 @@ class MovedRegistryTest {
     }
 
     @Test
-    @Tag("F26")
     void ignoresDnsFailure() {
         Watch watch = watch(listener);
         addresses = List.of();

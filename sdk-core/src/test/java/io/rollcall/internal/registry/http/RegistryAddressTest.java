@@ -24,7 +24,6 @@ import java.util.List;
 import okhttp3.Dns;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A registry whose name resolves to another address, and one with an IP address instead of a name. */
@@ -101,7 +100,6 @@ class RegistryAddressTest {
     }
 
     @Test
-    @Tag("F22")
     void supportsIpv6Addresses() {
         SecondLoopback.assumeAvailable("::1");
         ServiceInstance orders =

@@ -27,7 +27,6 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -92,7 +91,6 @@ class ServicesFileTest {
     }
 
     @Test
-    @Tag("F12")
     void keepsLastValidFile() throws IOException {
         write(TWO_INSTANCES);
         ServiceView validView = users();
@@ -111,7 +109,6 @@ class ServicesFileTest {
     }
 
     @Test
-    @Tag("F37")
     void skipsOnlyInvalidEntry() throws IOException {
         write("""
                 services:

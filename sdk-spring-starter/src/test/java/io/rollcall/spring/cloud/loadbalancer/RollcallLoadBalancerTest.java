@@ -33,7 +33,6 @@ import java.util.Objects;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -167,7 +166,6 @@ class RollcallLoadBalancerTest {
     }
 
     @Test
-    @Tag("F55")
     void skipsInstanceThatRefusesConnections() {
         users.kill(1);
         users.kill(2);
@@ -279,7 +277,6 @@ class RollcallLoadBalancerTest {
 
     @ParameterizedTest
     @ValueSource(classes = {ListForAllServices.class, Late.ListForAllServices.class})
-    @Tag("F76")
     void customInstanceSupplierTakesPrecedence(Class<?> configuration) {
         app.withConfiguration(AutoConfigurations.of(RollcallDiscoveryClientAutoConfiguration.class))
                 .withUserConfiguration(configuration)

@@ -7,7 +7,6 @@ import io.rollcall.mock.instance.RegisteredInstance;
 import io.rollcall.mock.instance.RegisteredStatus;
 import java.io.IOException;
 import java.time.Duration;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.openqa.selenium.Keys;
 
@@ -56,7 +55,6 @@ class PageBrowserTest extends AbstractPageTest {
     }
 
     @Test
-    @Tag("F65")
     void rejectsCrossSiteRegistration() throws IOException {
         String nacos = registry.uri() + "/nacos/v1/ns/instance";
         String form = "serviceName=orders&ip=127.0.0.66&port=80&ephemeral=false";
@@ -119,7 +117,6 @@ class PageBrowserTest extends AbstractPageTest {
     }
 
     @Test
-    @Tag("F36")
     void suspectsAreMarked() {
         try (MockRegistry shortTtlRegistry = MockRegistry.builder()
                 .ttl(SHORT_TTL)

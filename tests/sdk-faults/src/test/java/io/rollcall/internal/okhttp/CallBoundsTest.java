@@ -37,7 +37,6 @@ import okhttp3.OkHttpClient;
 import okhttp3.Protocol;
 import okhttp3.Response;
 import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledForJreRange;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -85,9 +84,12 @@ class CallBoundsTest {
         abstract Call newCall(OkHttpClient client);
     }
 
+    /**
+     * Fault: The caller's timeout restarts for each attempt, or is ignored (OkHttp's timeouts and cancellation across
+     * several attempts).
+     */
     @ParameterizedTest
     @EnumSource(Bound.class)
-    @Tag("F54")
     void callTimeoutSpansAllAttempts(Bound bound) {
         usePolicy(policy -> policy.retry(retry -> retry.attempts(ATTEMPTS)).attemptTimeout(Duration.ofMillis(400)));
         startHanging();
@@ -101,7 +103,6 @@ class CallBoundsTest {
 
     @ParameterizedTest
     @EnumSource(Bound.class)
-    @Tag("F54")
     void callTimeoutCoversResponseBody(Bound bound) {
         users.start(503);
         users.start(this::sendHalfAndHang);
@@ -113,7 +114,6 @@ class CallBoundsTest {
     }
 
     @Test
-    @Tag("F54")
     void callTimeoutSpansRedirects() {
         users.start(exchange -> {
             if (exchange.getRequestURI().getPath().equals("/")) {
@@ -132,7 +132,6 @@ class CallBoundsTest {
     }
 
     @Test
-    @Tag("F54")
     void derivedClientReadTimeoutAppliesPerAttempt() throws IOException {
         users.startHanging();
         users.startHanging();
@@ -149,7 +148,6 @@ class CallBoundsTest {
     }
 
     @Test
-    @Tag("F54")
     void jdkRequestTimeoutSpansAllAttempts() {
         usePolicy(policy -> policy.retry(retry -> retry.attempts(ATTEMPTS)).attemptTimeout(Duration.ofMillis(400)));
         startHanging();
@@ -170,7 +168,6 @@ class CallBoundsTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    @Tag("F54")
     void cancelledCallMakesNoFurtherAttempt(boolean hasAttemptTimeout) {
         configureAttemptTimeout(hasAttemptTimeout);
         HttpInstance hangingInstance = users.startHanging();
@@ -188,7 +185,6 @@ class CallBoundsTest {
     }
 
     @Test
-    @Tag("F54")
     void interruptAbortsWaitForResponse() throws InterruptedException {
         HttpInstance hangingInstance = users.startHanging();
         HttpInstance other = users.start();
@@ -207,7 +203,6 @@ class CallBoundsTest {
 
     @Test
     @EnabledOnOs(OS.LINUX) // Linux ignores connection attempts if the backlog is full.
-    @Tag("F54")
     void interruptWhileConnectingThrowsIoException() throws Exception {
         try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"));
                 SocketChannel first = SocketChannel.open(server.getLocalSocketAddress());
@@ -258,7 +253,6 @@ class CallBoundsTest {
     }
 
     @Test
-    @Tag("F54")
     void interruptDuringBackoffAbortsCall() throws InterruptedException {
         usePolicy(policy -> policy.retry(retry -> retry.backoff(Duration.ofHours(1), Duration.ofHours(1))));
         HttpInstance first = users.start(503);
@@ -280,7 +274,6 @@ class CallBoundsTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     @EnabledForJreRange(min = JRE.JAVA_21)
-    @Tag("F54")
     void interruptAbortsCallOnVirtualThread(boolean hasAttemptTimeout) throws Exception {
         configureAttemptTimeout(hasAttemptTimeout);
         HttpInstance hangingInstance = users.startHanging();

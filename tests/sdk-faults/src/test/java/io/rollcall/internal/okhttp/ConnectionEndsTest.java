@@ -24,7 +24,6 @@ import okhttp3.OkHttpClient;
 import okhttp3.Protocol;
 import okhttp3.Response;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -107,7 +106,6 @@ class ConnectionEndsTest {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("cases")
-    @Tag("F60")
     void handlesClosedConnectionWithoutDuplicatePost(TestCase testCase) throws Exception {
         try (EndingServer first = server(testCase, testCase.end());
                 EndingServer second = server(testCase, End.NONE);

@@ -24,7 +24,6 @@ import okhttp3.Response;
 import okio.BufferedSink;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -53,9 +52,12 @@ class StaleConnectionTest {
         }
     }
 
+    /**
+     * Fault: The server closes an idle pooled connection, and the next call fails (okhttp#2738,
+     * spring-cloud-gateway#1148).
+     */
     @ParameterizedTest(name = "{0}, {1}")
     @CsvSource({"GET, true", "GET, false", "PUT, false", "POST, true", "POST, false"})
-    @Tag("F44")
     void replacesClosedIdleConnectionTransparently(String method, boolean secure) throws Exception {
         Certificate certificate = Certificate.shared("users");
         ClosingServer server =
@@ -74,7 +76,6 @@ class StaleConnectionTest {
     }
 
     @Test
-    @Tag("F44")
     void callStaysOnItsInstance() throws IOException {
         ClosingServer first = offer(ClosingServer.afterEachResponse());
         ClosingServer second = offer(ClosingServer.afterEachResponse());
@@ -90,7 +91,6 @@ class StaleConnectionTest {
     }
 
     @Test
-    @Tag("F44")
     void succeedsIfAllIdleConnectionsWereClosed() throws IOException {
         ClosingServer server = offer(ClosingServer.onDemand());
         server.holdResponsesUntil(3);
@@ -112,7 +112,6 @@ class StaleConnectionTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"POST", "PUT"})
-    @Tag("F60")
     void oneShotBodyIsSent(String method) throws IOException {
         ClosingServer server = offer(ClosingServer.afterEachResponse());
         status(users.client(), request("GET"));
@@ -127,9 +126,12 @@ class StaleConnectionTest {
         assertThat(server.requests()).containsExactly("GET /", method + " /");
     }
 
+    /**
+     * Fault: The server closes an idle connection just before a POST. The POST either fails, or is retried and
+     * processed twice.
+     */
     @ParameterizedTest(name = "secure: {0}")
     @ValueSource(booleans = {false, true})
-    @Tag("F60")
     void postSkipsClosedConnections(boolean secure) throws Exception {
         Certificate certificate = Certificate.shared("users");
         ClosingServer server = offer(secure ? ClosingServer.onDemand(certificate) : ClosingServer.onDemand());
@@ -154,7 +156,6 @@ class StaleConnectionTest {
     }
 
     @Test
-    @Tag("F60")
     void postFailsIfConnectionClosesConcurrently() throws IOException {
         HttpInstance server = users.start(exchange -> {
             if (exchange.getRequestMethod().equals("POST")) {
@@ -172,8 +173,8 @@ class StaleConnectionTest {
         assertThat(server.requests()).hasSize(2);
     }
 
+    /** Fault: OkHttp and browsers retry a POST after a 408 response. */
     @Test
-    @Tag("F59")
     void returns408ResponseToPost() throws IOException {
         HttpInstance server = users.start(exchange ->
                 HttpInstance.sendResponse(exchange, exchange.getRequestMethod().equals("POST") ? 408 : 200, ""));
@@ -185,7 +186,6 @@ class StaleConnectionTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"GET", "POST"})
-    @Tag("F44")
     void ignores408SentOnIdleConnection(String method) throws IOException {
         ClosingServer server = offer(ClosingServer.with408());
 
@@ -200,7 +200,6 @@ class StaleConnectionTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    @Tag("F44")
     void handlesStaleConnectionWithHedgingOrAttemptTimeout(boolean hedged) throws IOException {
         try (TestedService service = TestedService.on(
                 CallRuntime.real(),
@@ -222,7 +221,6 @@ class StaleConnectionTest {
     }
 
     @Test
-    @Tag("F44")
     void reportsBrokenNewConnectionAsAttempt() throws IOException {
         users.start(HttpInstance::dropConnection);
 
@@ -235,7 +233,6 @@ class StaleConnectionTest {
     }
 
     @Test
-    @Tag("F44")
     void countsFailureIfServerStoppedListening() throws IOException {
         HttpInstance server = users.start();
         users.fetchBody(request("GET"));
@@ -249,7 +246,6 @@ class StaleConnectionTest {
     }
 
     @Test
-    @Tag("F44")
     void builtInClientClosesIdleConnections() throws IOException {
         try (TestedService service = TestedService.on(
                 CallRuntime.real(), CallRuntime.config().withKeepAlive(Duration.ofMillis(50)), policy -> policy)) {

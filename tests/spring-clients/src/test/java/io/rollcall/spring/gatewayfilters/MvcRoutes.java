@@ -291,7 +291,7 @@ class MvcRoutes implements RouteTable {
     /**
      * Uses the JDK's client, with two exceptions. Only a setting for the whole JVM would let that client send a Host
      * header. With either balancer, that client also fails a few of the requests with an empty streamed body, such as a
-     * GET behind {@link HandwrittenWrapper} (findings/jdk-client-fails-empty-streamed-body.sh).
+     * GET behind {@link HandwrittenWrapper}, because JDK 17's client fails a few empty streamed bodies.
      */
     @Bean
     @Primary

@@ -10,7 +10,7 @@ import org.springframework.boot.restclient.test.autoconfigure.RestClientTest;
 import org.springframework.http.MediaType;
 import org.springframework.test.web.client.MockRestServiceServer;
 
-/** Like the one in docs/guides/testing-spring.md: there is neither a registry nor a Rollcall. */
+/** Like the one in docs/guides/testing.md: there is neither a registry nor a Rollcall. */
 @RestClientTest(Users.class)
 class UsersTest {
     @Test

@@ -101,7 +101,7 @@ class DifferentialTest {
                 .containsExactly(AllowedDifference.values());
     }
 
-    /** The plain request would fail the next one. See findings/spring-webclient-ends-empty-body-twice.sh. */
+    /** The plain request would fail the next one. Spring 7 ends an empty body twice. */
     private static boolean breaksConnection(Client client, Request request) {
         return Runtime.version().feature() < 25
                 && client.name().equals("@RollcallBalanced WebClient")

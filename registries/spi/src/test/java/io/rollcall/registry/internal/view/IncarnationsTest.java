@@ -3,10 +3,8 @@ package io.rollcall.registry.internal.view;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rollcall.registry.ServiceView;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("F20")
 class IncarnationsTest {
     private final Incarnations incarnations = new Incarnations();
 
@@ -77,7 +75,6 @@ class IncarnationsTest {
     }
 
     @Test
-    @Tag("F29")
     void isBounded() {
         incarnations.incarnation("first", 7, incarnations.of("first"), false);
         for (int i = 0; i < 10_000; i++) {

@@ -10,7 +10,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class InferredDeparturesTest {
@@ -69,7 +68,6 @@ class InferredDeparturesTest {
     }
 
     @Test
-    @Tag("F12")
     void infersNoExpiryIfAllInstancesDisappear() {
         assertThat(inferDepartures(initialView, "first")).containsOnlyKeys("drained");
         assertThat(inferDepartures(initialView, "second")).isEmpty();

@@ -272,11 +272,13 @@ class RollcallFeignTest {
     void retriesWithClientThatWasCreatedEarly() {
         users.kill(1);
 
-        app.withBean(EagerPostProcessor.class).run(context -> {
-            for (int i = 0; i < 4; i++) {
-                assertThat(readBody(context.getBean(Users.class).get())).isEqualTo("u-2");
-            }
-        });
+        app.withBean(EagerPostProcessor.class)
+                .withClassLoader(new FilteredClassLoader("org.springframework.retry"))
+                .run(context -> {
+                    for (int i = 0; i < 4; i++) {
+                        assertThat(readBody(context.getBean(Users.class).get())).isEqualTo("u-2");
+                    }
+                });
     }
 
     @Test

@@ -13,7 +13,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -44,8 +43,8 @@ class DeadlinesTest {
         registry.close();
     }
 
+    /** Fault: Requests that never complete occupy all connections. */
     @Test
-    @Tag("F39")
     void closesConnectionIfBodyTimesOut() throws IOException {
         RawConnection connection = open().send(HEAD + "\r\n{");
 
@@ -53,7 +52,6 @@ class DeadlinesTest {
     }
 
     @Test
-    @Tag("F39")
     void appliesBodyTimeoutToTrickledBody() throws IOException {
         RawConnection connection = open().send(HEAD + "\r\n{");
 
@@ -61,7 +59,6 @@ class DeadlinesTest {
     }
 
     @Test
-    @Tag("F39")
     void closesConnectionIfHeadersTimeOut() throws IOException {
         RawConnection connection = open().send("GET /readyz HTTP/1.1\r\nX: ");
 
@@ -69,7 +66,6 @@ class DeadlinesTest {
     }
 
     @ParameterizedTest(name = "[{index}]")
-    @Tag("F39")
     @ValueSource(strings = {"", READY})
     void timesOutRemainderOfRejectedRequest(String precedingRequest) throws IOException {
         RawConnection connection = open().send(
@@ -80,7 +76,6 @@ class DeadlinesTest {
     }
 
     @Test
-    @Tag("F39")
     void closesConnectionIfResponseIsNotRead() throws IOException {
         fillLargeService();
         RawConnection connection = open().send(LIST);
@@ -92,7 +87,6 @@ class DeadlinesTest {
     }
 
     @Test
-    @Tag("F39")
     void completesResponseForSlowSteadyReader() throws IOException {
         Duration timeout = Duration.ofSeconds(2);
         restart(MockRegistry.builder().requestTimeout(timeout));
@@ -117,7 +111,6 @@ class DeadlinesTest {
     }
 
     @Test
-    @Tag("F39")
     void servesValidClientsWhileOthersHang() throws IOException {
         restart(MockRegistry.builder().maxConnections(200));
         try (EventStream stream = EventStream.open(registry.uri(), "service=orders")) {
@@ -135,7 +128,6 @@ class DeadlinesTest {
     }
 
     @Test
-    @Tag("F39")
     void limitsConnectionsPerAddress() throws IOException {
         restart(MockRegistry.builder().maxConnectionsPerAddress(3).streamKeepAlive(Duration.ofMillis(100)));
         List<EventStream> streams = new ArrayList<>();
@@ -156,7 +148,6 @@ class DeadlinesTest {
     }
 
     @Test
-    @Tag("F39")
     void limitsWaitingConnectionsToHalfOfMaximum() throws IOException {
         restart(MockRegistry.builder().maxConnections(200).maxConnectionsPerAddress(200));
         for (int i = 0; i < 190; i++) {
@@ -168,7 +159,6 @@ class DeadlinesTest {
     }
 
     @Test
-    @Tag("F39")
     void countsIdleConnectionAsWaiting() throws IOException {
         restart(MockRegistry.builder().maxConnections(200).maxConnectionsPerAddress(200));
         for (int i = 0; i < 190; i++) {
@@ -180,7 +170,6 @@ class DeadlinesTest {
     }
 
     @Test
-    @Tag("F39")
     void closesIdleConnectionAfterTimeout() throws IOException {
         HttpListener.Config config =
                 new HttpListener.Config("idle", "127.0.0.1", 0, 1, 10, Duration.ofSeconds(30), Duration.ofMillis(300));

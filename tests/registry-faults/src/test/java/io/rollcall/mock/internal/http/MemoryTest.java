@@ -18,7 +18,6 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -54,7 +53,6 @@ class MemoryTest {
     }
 
     @Test
-    @Tag("F38")
     void subscriptionsAreBounded() throws Exception {
         List<Integer> statuses = new ArrayList<>();
         for (int i = 0; i < 300; i++) {
@@ -78,8 +76,11 @@ class MemoryTest {
         assertThat(smallSubscriber.readLine()).isEqualTo("HTTP/1.1 200 OK");
     }
 
+    /**
+     * Fault: The registry limits item counts but not sizes, so valid requests fill its heap. The process keeps running
+     * but stops responding.
+     */
     @Test
-    @Tag("F38")
     void instancesAreBounded() throws Exception {
         List<Integer> statuses = new ArrayList<>();
         for (int i = 0; i < 1_200; i++) {
@@ -93,7 +94,6 @@ class MemoryTest {
     }
 
     @Test
-    @Tag("F38")
     void unreadResponsesAreBounded() throws Exception {
         for (int i = 0; i < 30; i++) {
             register("large", i);
@@ -113,7 +113,6 @@ class MemoryTest {
     }
 
     @Test
-    @Tag("F38")
     void releasesMemoryOfReadResponses() throws Exception {
         for (int i = 0; i < 30; i++) {
             register("large", i);
@@ -130,7 +129,6 @@ class MemoryTest {
     }
 
     @Test
-    @Tag("F38")
     void limitsMemoryOfUnreadPerClientLists() throws Exception {
         for (int i = 0; i < 400; i++) {
             register("service-" + i % 10, i);
@@ -145,7 +143,6 @@ class MemoryTest {
     }
 
     @Test
-    @Tag("F38")
     void unfinishedRequestsAreBounded() throws Exception {
         String longQuery = "x".repeat(200_000);
         for (int i = 0; i < 1_200; i++) {

@@ -122,7 +122,6 @@ class EstateTest {
 
     /** Either both clients register in the same registry, or only Rollcall registers. */
     @ParameterizedTest(name = "beside the client of {0}, which registers: {1}")
-    @Tag("F79")
     @CsvSource({
         "eureka, true, 2",
         "eureka, false, 1",

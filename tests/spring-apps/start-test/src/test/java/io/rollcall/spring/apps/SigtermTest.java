@@ -35,7 +35,6 @@ class SigtermTest {
 
     @ParameterizedTest(name = "{0}")
     @ValueSource(strings = {"boot-3.5-cloud", "boot-4.1"})
-    @Tag("F07")
     void failsNoCallToEitherName(String module) throws IOException {
         terminateUnderTraffic(module);
     }

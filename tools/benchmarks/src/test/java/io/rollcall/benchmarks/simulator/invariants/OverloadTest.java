@@ -38,9 +38,13 @@ class OverloadTest {
     private int rejections;
     private int attempts;
 
+    /**
+     * Fault: An overloaded instance rejects calls quickly, so it appears fast and attracts more calls. If one of three
+     * instances returns 429, 33% to 67% of all calls fail. In a related fault, an exhausted client quota ejects all
+     * instances.
+     */
     @ParameterizedTest
     @MethodSource(STRATEGIES)
-    @Tag("F82")
     void sendsFewCallsToOverloadedInstance(String strategy) {
         configureBalancer(strategy, 3);
 
@@ -119,7 +123,6 @@ class OverloadTest {
 
     @ParameterizedTest
     @MethodSource(STRATEGIES)
-    @Tag("F82")
     @Tag("extended")
     void keepsSharesIfCallerExceedsQuota(String strategy) {
         configureBalancer(strategy, 3);
@@ -134,7 +137,6 @@ class OverloadTest {
 
     @ParameterizedTest
     @MethodSource(STRATEGIES)
-    @Tag("F82")
     void keepsSharesIfUserExceedsQuota(String strategy) {
         configureBalancer(strategy, 3);
 

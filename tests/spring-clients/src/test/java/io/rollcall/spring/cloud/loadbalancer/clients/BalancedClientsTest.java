@@ -33,7 +33,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -61,7 +60,6 @@ class BalancedClientsTest {
 
     @ParameterizedTest
     @EnumSource
-    @Tag("F32")
     void retriesRefusedConnectionOnAnotherInstance(ClientKind kind) throws Exception {
         Fleet users = startFleet(kind, "1.0.0", "1.0.0", "1.0.0");
         users.kill(1);
@@ -90,7 +88,6 @@ class BalancedClientsTest {
 
     @ParameterizedTest
     @EnumSource
-    @Tag("F55")
     void noCallFailsThoughMostInstancesAreDead(ClientKind kind) throws Exception {
         Fleet users = startFleet(kind, "1.0.0", "1.0.0", "1.0.0", "1.0.0", "1.0.0", "1.0.0");
         for (int i = 1; i < 6; i++) {
@@ -187,7 +184,6 @@ class BalancedClientsTest {
 
     @ParameterizedTest
     @EnumSource
-    @Tag("F82")
     void retriesRejectedGetOnAnotherInstance(ClientKind kind) throws Exception {
         Fleet users = startOverloadedAndIdleInstances(kind);
 
@@ -210,7 +206,6 @@ class BalancedClientsTest {
 
     @ParameterizedTest
     @EnumSource
-    @Tag("F89")
     void tenantQuotaDoesNotAffectOtherTenants(ClientKind kind) throws Exception {
         Fleet users = startFleet(kind);
         AtomicInteger rejections = new AtomicInteger();
@@ -340,7 +335,6 @@ class BalancedClientsTest {
 
     @ParameterizedTest
     @EnumSource(names = {"HTTP_EXCHANGE", "REACTIVE_HTTP_EXCHANGE", "GATEWAY", "GATEWAY_MVC"})
-    @Tag("F64")
     void tracesContinueAtEachInstance(ClientKind kind) throws Exception {
         List<Boolean> traceStates = new CopyOnWriteArrayList<>();
         Fleet users = startFleet(kind);

@@ -29,7 +29,6 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CancellationException;
@@ -51,10 +50,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.springframework.core.NestedExceptionUtils;
 
-/**
- * Checks the tables of docs/guides/timeouts.md, docs/guides/retries.md and docs/guides/errors.md against every client,
- * with real sockets.
- */
+/** Checks the promises about timeouts, retries and errors against every client, with real sockets. */
 @ExtendWith(BalancedApps.Resolver.class)
 @Execution(ExecutionMode.CONCURRENT)
 class CallContractTest {
@@ -92,7 +88,7 @@ class CallContractTest {
     @ParameterizedTest
     @MethodSource(CLIENTS)
     void stopsAtTimeoutEvenWithoutRetries(ContractClient client) throws Exception {
-        boolean stops = isYes(client.readDocumentedCell("timeouts", "Stops at the timeout"));
+        boolean stops = client.timeout() != ContractClient.Timeout.WAITS_FOR_RESPONSE;
         users.add("1.0.0", exchange -> respondAfter(stops ? AWAIT_TIMEOUT : TIMEOUT.multipliedBy(2), exchange));
         configure(client, 1, policy -> policy.timeout(TIMEOUT).retry(RetryPolicy.disabled()));
 
@@ -112,7 +108,7 @@ class CallContractTest {
     @ParameterizedTest
     @MethodSource(CLIENTS)
     void attemptTimeoutMovesGetToAnotherInstance(ContractClient client) throws Exception {
-        boolean stops = isYes(client.readDocumentedCell("timeouts", "Stops at the timeout"));
+        boolean stops = client.timeout() != ContractClient.Timeout.WAITS_FOR_RESPONSE;
         AtomicInteger requests = new AtomicInteger(1);
         HttpHandler hangOnceHandler = exchange -> respondAfter(
                 requests.incrementAndGet() > 1 ? Duration.ZERO : stops ? AWAIT_TIMEOUT : TIMEOUT.multipliedBy(2),
@@ -131,7 +127,7 @@ class CallContractTest {
     @ParameterizedTest
     @MethodSource(CLIENTS)
     void bodyMayPauseLongerThanTimeout(ContractClient client) throws Exception {
-        boolean mayPause = isYes(client.readDocumentedCell("timeouts", "The body may pause longer"));
+        boolean mayPause = client.timeout() != ContractClient.Timeout.STOPS_PAUSED_BODY_TOO;
         users.add("1.0.0", exchange -> {
             exchange.sendResponseHeaders(200, 2);
             exchange.getResponseBody().write('o');
@@ -285,15 +281,10 @@ class CallContractTest {
         assertThat(users.requests()).isOne();
     }
 
-    static List<ContractClient> clientsThatNeedNoProbe() throws IOException {
-        List<ContractClient> clients = new ArrayList<>();
-        for (ContractClient client : clients()) {
-            if (!client.readDocumentedCell("retries", "Evidence that a POST was not sent")
-                    .equals("probe")) {
-                clients.add(client);
-            }
-        }
-        return clients;
+    static List<ContractClient> clientsThatNeedNoProbe() {
+        return clients().stream()
+                .filter(client -> client.retries() != ContractClient.Retries.NEEDS_PROBE)
+                .toList();
     }
 
     @ParameterizedTest
@@ -319,7 +310,9 @@ class CallContractTest {
         users.add("1.0.0", handler);
         configure(client, 2, policy -> policy);
 
-        client.client().apply(apps).send("POST", service, "/", Map.of(RollcallHeaders.IDEMPOTENCY_KEY, "1"), null);
+        Map<String, String> headers = Map.of(RollcallHeaders.IDEMPOTENCY_KEY, "1", "Content-Type", "text/plain");
+
+        client.client().apply(apps).send("POST", service, "/", headers, "");
 
         assertThat(users.requests()).isEqualTo(client.toString().startsWith("Gateway") ? 1 : 2);
     }
@@ -362,7 +355,7 @@ class CallContractTest {
         assertThat(reply.status()).isEqualTo(503);
         assertThat(bodies)
                 .containsOnly("note")
-                .hasSize(isYes(client.readDocumentedCell("retries", "Retries a PUT with a small body")) ? 2 : 1);
+                .hasSize(client.retries() == ContractClient.Retries.CANNOT_REPLAY_BODY ? 1 : 2);
         assertAlertCountsFailure(client, "503");
     }
 
@@ -434,20 +427,16 @@ class CallContractTest {
                 }));
     }
 
-    /** Sends a POST, and compares the result with a column of docs/guides/errors.md. */
+    /** Sends a POST, and compares the result with the client's expected result for that failure. */
     private void assertFails(ContractClient client, String column, Reason reason, boolean processed) throws Exception {
-        String documentedResult = client.readDocumentedCell("errors", column);
-        if (documentedResult.startsWith("status ")) {
-            assertThat("status " + post(client).status()).isEqualTo(documentedResult);
+        String expectedResult = client.errors().of(column);
+        if (expectedResult.startsWith("status ")) {
+            assertThat("status " + post(client).status()).isEqualTo(expectedResult);
             return;
         }
         Throwable thrown = catchThrowable(() -> post(client));
         assertThat(thrown).isNotNull();
-        assertThat("`" + thrown.getClass().getSimpleName() + "`")
-                .isEqualTo(
-                        documentedResult.equals("the client's timeout exception")
-                                ? "`HttpTimeoutException`"
-                                : documentedResult);
+        assertThat(thrown.getClass().getSimpleName()).isEqualTo(expectedResult);
         ServiceCallException failure = ServiceCallException.find(thrown).orElseThrow(() -> new AssertionError(thrown));
         assertThat(failure.service()).isEqualTo(service);
         if (reason == Reason.TIMEOUT && users.requests() == 0) {
@@ -466,11 +455,6 @@ class CallContractTest {
         DiscoveredService discoveredService = apps.rollcall(client.app()).service(service);
         discoveredService.awaitInstances(instances, AWAIT_TIMEOUT);
         discoveredService.setPolicy(policy.apply(ServicePolicy.builder()).build());
-    }
-
-    private static boolean isYes(String cell) {
-        assertThat(cell).isIn("yes", "no");
-        return cell.equals("yes");
     }
 
     private void respondAfter(Duration delay, HttpExchange exchange) throws IOException {

@@ -16,7 +16,6 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.util.ClassUtils;
@@ -52,7 +51,6 @@ class KilledInstancesTest {
     }
 
     @Test
-    @Tag("F32")
     void noCallFails() {
         List<ChildProcess> instances = startInstances();
         List<Caller> callers = new ArrayList<>();

@@ -3,7 +3,6 @@ package io.rollcall.spring.cloud.loadbalancer.clients;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rollcall.spring.testing.Fleet;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -18,8 +17,11 @@ class OwnSupplierTest {
         this.apps = apps;
     }
 
+    /**
+     * Fault: An application supplies its own instance list, for example by tenant, and a new load balancer ignores that
+     * list.
+     */
     @Test
-    @Tag("F76")
     void onlyListedInstancesAreCalled() throws Exception {
         try (Fleet fleet = Fleet.start(apps.registry(), SERVICE, "1.0.0", "2.0.0", "1.0.0")) {
             for (ClientKind kind : ClientKind.values()) {

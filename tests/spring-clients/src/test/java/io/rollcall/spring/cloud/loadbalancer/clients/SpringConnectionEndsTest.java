@@ -18,7 +18,6 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.apache.hc.client5.http.impl.classic.HttpClients;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -190,7 +189,6 @@ class SpringConnectionEndsTest {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("cells")
-    @Tag("F60")
     void isAtLeastAsGoodAsWithoutRollcall(Cell cell) throws Exception {
         Result plainResult = runPlain(cell);
         Result balancedResult = runBalanced(cell);
