@@ -39,7 +39,7 @@ final class RollcallPreinitializer implements BackgroundPreinitializer {
 
     /**
      * Returns whether a tracing agent or the log could record a call. An agent that attaches itself is missing from the
-     * JVM's arguments, but OpenTelemetry's and Datadog's agents add interceptors to every new client.
+     * JVM's arguments, but OpenTelemetry's agent also adds interceptors to every new client.
      */
     private static boolean mayRecordCalls(OkHttpClient newClient) {
         return !newClient.interceptors().isEmpty()

@@ -69,10 +69,9 @@ class CostController {
         Predicate<Thread> isCurrent = Thread.currentThread()::equals;
         // A gateway's event loops make the balanced calls. The current thread only acts as the gateway's visitor.
         boolean isGateway = client.equals("gateway");
-        Predicate<Thread> isCalling = isGateway ? thread -> thread.getName().startsWith("reactor-http") : isCurrent;
+        Predicate<Thread> isCaller = isGateway ? thread -> thread.getName().startsWith("reactor-http") : isCurrent;
         Predicate<Thread> isCounted = isGateway ? isCurrent.negate() : thread -> true;
-        return new Cost(
-                ThreadUsage.between(start, end, isCalling), ThreadUsage.between(start, end, isCounted), classes);
+        return new Cost(ThreadUsage.between(start, end, isCaller), ThreadUsage.between(start, end, isCounted), classes);
     }
 
     /** Returns the bytes in use after garbage collection. */

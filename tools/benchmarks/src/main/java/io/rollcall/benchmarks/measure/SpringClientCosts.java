@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.rollcall.benchmarks.experiment.Experiment;
 import io.rollcall.benchmarks.experiment.MeasuredValue;
+import io.rollcall.benchmarks.machine.Delay;
 import io.rollcall.benchmarks.machine.Spent;
 import io.rollcall.benchmarks.machine.TemporaryFolder;
 import io.rollcall.mock.MockRegistry;
@@ -152,6 +153,7 @@ final class SpringClientCosts implements Experiment {
     private record Application(String url, UpstreamInstance instance) {
         static Application await(SpringProcess process, Upstream upstream) throws IOException, InterruptedException {
             process.awaitStart();
+            Delay.sleep(Duration.ofSeconds(5)); // The rest of the startup must not count as the cost of a call.
             return new Application("http://127.0.0.1:" + process.awaitPort(), upstream.instance(0));
         }
 
