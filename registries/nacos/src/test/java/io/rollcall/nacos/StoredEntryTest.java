@@ -1,0 +1,22 @@
+package io.rollcall.nacos;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.rollcall.model.ServiceInstance;
+import io.rollcall.testing.StoredData;
+import java.io.IOException;
+import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
+/** Reads the entry that the first release wrote. */
+class StoredEntryTest {
+    @Test
+    void readsEveryField() throws IOException {
+        JsonNode entry = new JsonMapper().readTree(StoredData.read("stored-entry.json"));
+
+        ServiceInstance instance = NacosInstance.read("orders", entry, 100).instance();
+
+        assertThat(instance).usingRecursiveComparison().isEqualTo(StoredData.INSTANCE);
+    }
+}
