@@ -133,8 +133,9 @@ final class ServicesFile implements Supplier<ServiceList> {
     }
 
     private byte[] readContent() throws IOException {
-        if (Files.exists(file) && !Files.isRegularFile(file)) {
-            throw new UnreadableException("it is not a regular file");
+        if (!Files.isRegularFile(file)) {
+            throw new UnreadableException(
+                    Files.notExists(file) ? "it does not exist" : "it is not an accessible regular file");
         }
         try (InputStream in = Files.newInputStream(file)) {
             return Untrusted.bytes(in, MAX_BYTES);

@@ -219,7 +219,7 @@ class ServicesFileTest {
                 .isInstanceOfSatisfying(
                         RegistryException.class,
                         e -> assertThat(e.kind().isTransient()).isTrue())
-                .hasMessageContaining("services.yaml cannot be read as services")
+                .hasMessageContaining("services.yaml cannot be read as services: it does not exist")
                 .hasMessageContaining("Next: ");
 
         write(TWO_INSTANCES);
