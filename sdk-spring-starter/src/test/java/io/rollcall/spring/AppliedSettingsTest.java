@@ -106,10 +106,13 @@ class AppliedSettingsTest {
                         "first", Rollcall.class, () -> Rollcall.connect(registry.uri()))
                 .withBean("second", Rollcall.class, () -> Rollcall.connect(registry.uri()));
 
-        twoBeans.run(context -> assertThat(context).hasNotFailed());
-        twoBeans.withPropertyValues("rollcall.instance.version=1.0.0")
+        twoBeans.withPropertyValues("local.server.port=8080")
+                .run(context -> assertThat(context).hasNotFailed());
+        twoBeans.withPropertyValues("rollcall.instance.env=prod")
+                .run(context -> assertThat(context).hasNotFailed());
+        twoBeans.withPropertyValues("rollcall.instance.version=1.0.0", "local.server.port=8080")
                 .run(context -> assertThat(context).getFailure().hasMessageContaining("Rollcall beans"));
-        twoBeans.withPropertyValues("rollcall.instance.version=1.0.0", "rollcall.registration.enabled=false")
+        twoBeans.withPropertyValues("rollcall.instance.port=8080", "rollcall.registration.enabled=false")
                 .run(context -> assertThat(context).hasNotFailed());
     }
 

@@ -13,10 +13,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.boot.test.context.SpringBootTest;
 import org.springframework.boot.test.context.SpringBootTest.WebEnvironment;
+import org.springframework.boot.test.util.TestPropertyValues;
 import org.springframework.context.ApplicationContext;
+import org.springframework.context.ApplicationContextInitializer;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.MapPropertySource;
+import org.springframework.test.context.ContextConfiguration;
 import org.springframework.test.context.DynamicPropertyRegistrar;
 import org.springframework.test.context.DynamicPropertyRegistry;
 import org.springframework.test.context.TestContext;
@@ -43,7 +47,9 @@ class SpringBootTestsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(classes = {ExplicitPort.class, ApplicationsPortWithOwnRegistry.class})
+    @ValueSource(
+            classes = {ExplicitPort.class, ApplicationsPortWithOwnRegistry.class, ApplicationsPortWithInitializer.class
+            })
     void registersWithoutServerIfTestSetsPortOrRegistry(Class<?> test) {
         runTest(
                 test,
@@ -117,6 +123,16 @@ class SpringBootTestsTest {
 
     @TestPropertySource(properties = "rollcall.registry=consul://127.0.0.1:1")
     static class ApplicationsPortWithOwnRegistry extends ApplicationsPort {}
+
+    @ContextConfiguration(initializers = RegistryInitializer.class)
+    static class ApplicationsPortWithInitializer extends ApplicationsPort {}
+
+    static class RegistryInitializer implements ApplicationContextInitializer<ConfigurableApplicationContext> {
+        @Override
+        public void initialize(ConfigurableApplicationContext context) {
+            TestPropertyValues.of("rollcall.registry=consul://127.0.0.1:1").applyTo(context);
+        }
+    }
 
     static class ApplicationSettings {
         @Bean

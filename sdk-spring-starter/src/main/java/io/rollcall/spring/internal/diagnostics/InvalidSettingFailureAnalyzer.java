@@ -24,7 +24,10 @@ public final class InvalidSettingFailureAnalyzer extends AbstractFailureAnalyzer
     protected FailureAnalysis analyze(Throwable rootFailure, InvalidSettingException cause) {
         String location = PropertyPrecedence.of(Binder.get(environment)).describeOrigin(cause.property());
         String warnings = new UnknownPropertyReporter(environment)
-                .warnings().stream().map("\n\n"::concat).collect(Collectors.joining());
+                .warnings().stream()
+                        .filter(warning -> !warning.startsWith(cause.property() + ":"))
+                        .map("\n\n"::concat)
+                        .collect(Collectors.joining());
         return new FailureAnalysis(cause.getMessage() + location + warnings, cause.nextStep(), cause);
     }
 }

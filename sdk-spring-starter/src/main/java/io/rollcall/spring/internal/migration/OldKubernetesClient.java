@@ -6,6 +6,8 @@ import static io.rollcall.spring.internal.migration.LostSetting.replacedByParame
 import static io.rollcall.spring.internal.migration.LostSetting.replacedByProperty;
 
 import io.rollcall.registry.internal.text.TextFile;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -26,10 +28,16 @@ final class OldKubernetesClient extends UntranslatedClient {
     private static final String NAMESPACE_FILE = "/var/run/secrets/kubernetes.io/serviceaccount/namespace";
     private static final List<String> LOCATORS = List.of(
             "spring.cloud.gateway.discovery.locator.", "spring.cloud.gateway.server.webflux.discovery.locator.");
+    /** Matches a use of the metadata, except for the keys that Rollcall's own labels set. */
+    private static final String LABEL = "metadata(?![\\w.]*\\W+(env|lane|version)\\W)";
     /** Matches {@code metadata['a'] != 'b'}, {@code metadata['a'] == null} and {@code !metadata.containsKey('a')}. */
     private static final Pattern EXCLUDED_METADATA =
-            Pattern.compile("metadata[^\\s=!]*\\s*(!=\\s*['\"]|==\\s*null)|![^=&|]*metadata");
+            Pattern.compile(LABEL + "[^\\s=!]*\\s*(!=\\s*['\"]|==\\s*null)|![^=&|]*" + LABEL);
+    /** Matches the text of a configuration file with keys below {@code spring.cloud.kubernetes}. */
+    private static final Pattern OLD_KEYS = Pattern.compile("(?s)cloud\\.kubernetes|cloud:.*\\skubernetes[.:]");
 
+    private static final String PROFILE_ADVICE = "Unlike Spring Cloud Kubernetes, Rollcall does not activate that"
+            + " profile. Keep the file, and add kubernetes to SPRING_PROFILES_ACTIVE.";
     private static final String NAMESPACE_ADVICE = "Call a service in another namespace as name.namespace.";
     private static final String PORT_ADVICE = "Give each Service with several ports the label primary-port-name.";
     private static final String SERVER_ADVICE =
@@ -160,6 +168,8 @@ final class OldKubernetesClient extends UntranslatedClient {
         String namespace = settings.getString(NAMESPACE);
         Path file = Path.of(settings.getString(PREFIX + "client.service-account-namespace-path", NAMESPACE_FILE));
         if (namespace != null
+                && !settings.getBoolean(DISCOVERY + "all-namespaces", false)
+                && !settings.isSet(DISCOVERY + "namespaces")
                 && !hasParameter(url, "namespace")
                 && Files.isReadable(file)
                 && !TextFile.read(NAMESPACE, file, 1 << 10).strip().equals(namespace.strip())) {
@@ -171,19 +181,29 @@ final class OldKubernetesClient extends UntranslatedClient {
         }
     }
 
+    /** Projects that never used Spring Cloud Kubernetes also have such a file, so only its keys make this an error. */
     private static void checkProfile(ConfigurableEnvironment environment, MigrationReport report) {
         for (String extension : List.of("properties", "yaml", "yml")) {
             String file = "application-kubernetes." + extension;
-            boolean exists = new ClassPathResource(file).exists() || new ClassPathResource("config/" + file).exists();
+            String text = readResource(file) + readResource("config/" + file);
             boolean isImported = environment.getPropertySources().stream()
                     .anyMatch(source -> source.getName().contains(file));
-            if (exists && !isImported && !environment.matchesProfiles("kubernetes")) {
-                report.reject(
-                        file,
-                        null,
-                        "Unlike Spring Cloud Kubernetes, Rollcall does not activate that profile. Keep the file, and"
-                                + " add kubernetes to SPRING_PROFILES_ACTIVE.");
+            if (text.isEmpty() || isImported || environment.matchesProfiles("kubernetes")) {
+                continue;
             }
+            if (OLD_KEYS.matcher(text).find() || OldSettings.of(environment).isSet("spring.cloud.kubernetes")) {
+                report.reject(file, null, PROFILE_ADVICE);
+            } else {
+                report.warnAboutKey(file, PROFILE_ADVICE);
+            }
+        }
+    }
+
+    private static String readResource(String path) {
+        try {
+            return new ClassPathResource(path).getContentAsString(StandardCharsets.UTF_8);
+        } catch (IOException missing) {
+            return "";
         }
     }
 

@@ -1,7 +1,6 @@
 package io.rollcall.spring.internal.call;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.catchThrowable;
 
 import java.io.IOException;
 import java.net.CookieHandler;
@@ -44,7 +43,11 @@ class DetachedExchangeTest {
         try {
             for (int i = 0; i < 256; i++) {
                 ClientHttpRequest request = frozenForOtherThreads(caller, thaw, response);
-                catchThrowable(() -> DetachedExchange.execute(request, Duration.ZERO, abandoned::incrementAndGet));
+                try {
+                    DetachedExchange.execute(request, Duration.ZERO, abandoned::incrementAndGet);
+                } catch (IOException timeout) {
+                    // The request now occupies a thread.
+                }
             }
             assertThat(abandoned).as("earlier tests may still occupy threads").hasValueBetween(200, 256);
 

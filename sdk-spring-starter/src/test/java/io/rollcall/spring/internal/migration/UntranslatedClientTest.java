@@ -113,7 +113,7 @@ class UntranslatedClientTest {
             String file, String url, String platform, String profiles, boolean isRejected, @TempDir Path classes)
             throws IOException {
         Files.createDirectory(classes.resolve("config"));
-        Files.createFile(classes.resolve(file));
+        Files.writeString(classes.resolve(file), "spring.cloud.kubernetes.discovery.service-labels.expose: true");
         MockEnvironment environment = new MockEnvironment()
                 .withProperty("spring.main.cloud-platform", platform)
                 .withProperty("spring.profiles.active", profiles);
@@ -134,6 +134,8 @@ class UntranslatedClientTest {
             kubernetes:?selector=a | metadata['internal']!='true'     | false
             kubernetes:            | metadata['expose']=='true'       | false
             kubernetes:            | serviceId!='kubernetes'          | false
+            kubernetes:            | metadata['lane']==null           | false
+            kubernetes:            | !metadata.containsKey('lane')    | false
             """)
     void rejectsLocatorExpressionThatNoLongerHidesServices(String url, String expression, boolean isRejected) {
         String locator = "gateway.server.webflux.discovery.locator.";
@@ -161,6 +163,34 @@ class UntranslatedClientTest {
         MigrationReport report = UntranslatedClient.createReport(environment, List.of(url));
 
         assertThat(catchThrowable(() -> report.check(List.of())) != null).isEqualTo(isRejected);
+    }
+
+    @Test
+    void onlyWarnsAboutUnusedProfileWithoutSignOfOldStarter(@TempDir Path classes) throws IOException {
+        Files.writeString(classes.resolve("application-kubernetes.yml"), "server.port: 80");
+        MockEnvironment environment = new MockEnvironment().withProperty("spring.main.cloud-platform", "kubernetes");
+
+        runWithClasses(classes, () -> {
+            MigrationReport report = UntranslatedClient.createReport(environment, List.of("kubernetes:"));
+
+            report.check(List.of());
+            assertThat(report.describeLostSettings(List.of())).contains("SPRING_PROFILES_ACTIVE");
+        });
+    }
+
+    @ParameterizedTest
+    @CsvSource({"all-namespaces, true", "namespaces, shop"})
+    void acceptsOldNamespaceThatDiscoveryDidNotUse(String key, String value, @TempDir Path folder) throws IOException {
+        Path file = Files.writeString(folder.resolve("namespace"), "shop");
+        MockEnvironment environment = new MockEnvironment()
+                .withProperty("spring.main.cloud-platform", "kubernetes")
+                .withProperty("spring.cloud.kubernetes.discovery." + key, value)
+                .withProperty("spring.cloud.kubernetes.client.namespace", "config")
+                .withProperty("spring.cloud.kubernetes.client.service-account-namespace-path", file.toString());
+
+        MigrationReport report = UntranslatedClient.createReport(environment, List.of("kubernetes:"));
+
+        assertThatNoException().isThrownBy(() -> report.check(List.of()));
     }
 
     @Test

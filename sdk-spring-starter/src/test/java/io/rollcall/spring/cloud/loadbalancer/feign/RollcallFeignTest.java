@@ -258,13 +258,11 @@ class RollcallFeignTest {
     record EagerPostProcessor(Users users) implements BeanPostProcessor {}
 
     @Test
-    void retriesWithClientFromConfigurationClass() {
-        users.kill(1);
+    void clientFromConfigurationClassKeepsItsTransformerAndGetsTheTimeout() {
+        app.withPropertyValues("rollcall.defaults.timeout=20s").run(context -> {
+            Response response = context.getBean(Configured.class).get();
 
-        app.run(context -> {
-            for (int i = 0; i < 4; i++) {
-                assertThat(readBody(context.getBean(Configured.class).get())).isEqualTo("u-2");
-            }
+            assertThat(readBody(response)).isEqualTo("[x-signature] 20001");
         });
     }
 
@@ -317,7 +315,19 @@ class RollcallFeignTest {
     static class OwnClientConfiguration {
         @Bean
         Client ownClient(LoadBalancerClient client, LoadBalancerClientFactory factory) {
-            return new FeignBlockingLoadBalancerClient(new Client.Default(null, null), client, factory, List.of());
+            Client echo = (request, options) -> Response.builder()
+                    .request(request)
+                    .status(200)
+                    .body(request.headers().keySet() + " " + options.readTimeoutMillis(), StandardCharsets.UTF_8)
+                    .build();
+            LoadBalancerFeignRequestTransformer sign = (request, instance) -> Request.create(
+                    request.httpMethod(),
+                    request.url(),
+                    Map.of("x-signature", List.of("a")),
+                    null,
+                    null,
+                    request.requestTemplate());
+            return new FeignBlockingLoadBalancerClient(echo, client, factory, List.of(sign));
         }
     }
 
