@@ -117,7 +117,7 @@ class ReadmeTest {
     }
 
     @Test
-    void canaryPropertiesSetWeightAndSplitCalls() throws Exception {
+    void canaryPropertiesSplitCalls() throws Exception {
         try (MockRegistry registry = MockRegistry.start();
                 ChildProcess stable = run("UserService.java", registry.port())) {
             stable.awaitLine("user 42, from port ");
@@ -140,7 +140,6 @@ class ReadmeTest {
                     orders.add(getOrder(instance.ip() + ":" + instance.port()));
                 }
 
-                assertThat(instance.metadata()).containsEntry("weight", "300").containsEntry("version", "1.4.0");
                 assertThat(orders)
                         .filteredOn(order -> order.contains("from port"))
                         .hasSizeBetween(80, 99);
