@@ -258,9 +258,10 @@ class RollcallTest {
         assertThatThrownBy(() -> Rollcall.connect("registry-1?token=secret"))
                 .hasMessage("registry: \"registry-1?…\" (expected: a URL, such as http://localhost:8848)");
         assertThatThrownBy(() -> Rollcall.connect("http:// shop:sec?ret@registry-1"))
-                .hasMessage("registry: \"…\" (expected: a URL, such as http://localhost:8848)");
+                .hasMessage("registry: \"…\" (expected: a URL, such as http://localhost:8848, with %20 for a space)");
         assertThatThrownBy(() -> Rollcall.connect("http:// shop:secret@registry-1?token=secret"))
-                .hasMessage("registry: \"…@registry-1?…\" (expected: a URL, such as http://localhost:8848)");
+                .hasMessage(
+                        "registry: \"…@registry-1?…\" (expected: a URL, such as http://localhost:8848, with %20 for a space)");
     }
 
     /** An illegal header name would make every call fail. */
