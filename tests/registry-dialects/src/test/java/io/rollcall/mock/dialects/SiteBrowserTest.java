@@ -101,7 +101,7 @@ class SiteBrowserTest {
     @CsvSource({
         "canary, Routing and canary releases",
         "no instances available, Troubleshooting",
-        "list all services, Service discovery and instance lists",
+        "list all services, Service discovery",
         "comparison, Comparison with alternatives",
         "performance, Performance",
         "retry budget, Retries",
