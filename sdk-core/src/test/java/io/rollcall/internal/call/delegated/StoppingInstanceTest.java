@@ -28,6 +28,7 @@ class StoppingInstanceTest extends DelegatedCallFixture {
     /** Such a server can still have idle connections, which it no longer reads. */
     @Test
     void staysAvoidedWhileItRefusesConnections() throws IOException {
+        probesConnect = false;
         announceShutdown();
 
         assertThat(countEligibleAfter(Duration.ofSeconds(7))).isEqualTo(2);
