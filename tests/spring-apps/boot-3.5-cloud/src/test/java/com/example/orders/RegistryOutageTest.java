@@ -24,7 +24,7 @@ import org.springframework.web.client.RestClient;
         properties = {
             "spring.application.name=order-service",
             "spring.cloud.discovery.client.simple.instances.fixed[0].uri=http://127.0.0.1:7001",
-            "rollcall.services.user-service.stratgy=random"
+            "rollcall.drain-dely=0s"
         })
 @AutoConfigureMockRegistry
 @ExtendWith(OutputCaptureExtension.class)
@@ -53,6 +53,6 @@ class RegistryOutageTest {
             assertThat(upstream.requests()).isEqualTo(2);
             registry.restart();
         }
-        assertThat(output).contains("did you mean rollcall.services.user-service.strategy?");
+        assertThat(output).contains("did you mean rollcall.drain-delay?");
     }
 }
