@@ -10,6 +10,8 @@ import java.net.URI;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.parallel.Isolated;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
@@ -23,12 +25,15 @@ import org.springframework.web.client.RestClient;
 class ExpectedTlsNameTest {
     private static final String ROUTE = "spring.cloud.gateway.server.webflux.routes[0]";
 
-    @Test
-    void routeWithCleartextSchemeUsesTlsAndWarnsOnce(CapturedOutput log) {
+    /** The TLS guide has every caller list the name, so refusing these calls would stop working gateways. */
+    @ParameterizedTest
+    @ValueSource(strings = {"expected-name={service}", "expected-names.vault=vault"})
+    void routeWithCleartextSchemeUsesTlsAndWarnsOnce(String setting, CapturedOutput log) {
         try (HttpInstance tlsInstance = HttpInstance.secure("vault", "secure", Certificate.of("127.0.0.1"));
                 HttpInstance cleartextInstance = HttpInstance.start("vault", "cleartext");
-                ConfigurableApplicationContext gateway =
-                        startGateway(cleartextInstance.instance().build().authority() + ","
+                ConfigurableApplicationContext gateway = startGateway(
+                        setting,
+                        cleartextInstance.instance().build().authority() + ","
                                 + tlsInstance.instance().build().authority() + "?secure=true")) {
             RestClient browser = RestClient.builder()
                     .requestFactory(new JdkClientHttpRequestFactory())
@@ -45,20 +50,20 @@ class ExpectedTlsNameTest {
 
     @Test
     void warnsIfSpringCloudBalancesTheService(CapturedOutput log) {
-        try (ConfigurableApplicationContext gateway = startGateway("127.0.0.1:1")) {
+        try (ConfigurableApplicationContext gateway = startGateway("expected-name={service}", "127.0.0.1:1")) {
             assertThat(gateway.getBean(BalancedServices.class).find("legacy")).isEmpty();
 
             assertThat(log.getAll()).contains("legacy has an expected TLS name, but Spring Cloud LoadBalancer ignores");
         }
     }
 
-    private static ConfigurableApplicationContext startGateway(String instances) {
+    private static ConfigurableApplicationContext startGateway(String setting, String instances) {
         return TestApplication.builder(
                         "gateway",
                         URI.create("static:vault=" + instances),
                         "test.gateway=webflux",
                         "rollcall.registration.enabled=false",
-                        "rollcall.service-tls.expected-name={service}",
+                        "rollcall.service-tls." + setting,
                         "rollcall.defaults.strategy=round-robin",
                         "rollcall.loadbalancer.exclude=legacy",
                         "spring.cloud.gateway.server.webflux.httpclient.ssl.use-insecure-trust-manager=true",
