@@ -30,7 +30,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -44,12 +43,8 @@ abstract class DelegatedCallFixture {
     final List<CallAttemptEvent> attempts = new ArrayList<>();
     final List<RetrySuspendedEvent> suspensions = new ArrayList<>();
     final List<CallObserver> observers = new ArrayList<>();
-    boolean probesConnect = true;
-    final LoadBalancer balancer = LoadBalancer.builder("users")
-            .clock(time)
-            .randomness(() -> 0)
-            .probe(instance -> CompletableFuture.completedFuture(probesConnect))
-            .build();
+    final LoadBalancer balancer =
+            LoadBalancer.builder("users").clock(time).randomness(() -> 0).build();
     boolean idempotent = true;
     boolean replayable = true;
     boolean secure;
