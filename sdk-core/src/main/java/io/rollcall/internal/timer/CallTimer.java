@@ -17,6 +17,12 @@ import java.util.concurrent.TimeUnit;
 public final class CallTimer {
     private static final ScheduledExecutorService TIMER = DaemonThreads.newTimer("rollcall-timeouts");
 
+    /**
+     * An empty task that is due before most timeouts. The timer wakes its thread for each new task that is the next one
+     * due, which would otherwise cost each call a context switch.
+     */
+    private static volatile Future<?> placeholder = CompletableFuture.completedFuture(null);
+
     private CallTimer() {}
 
     /** Completes {@code future} with null after {@code delay}. Its dependent actions must not block. */
@@ -31,6 +37,9 @@ public final class CallTimer {
 
     /** Runs {@code task} after {@code delay}, unless {@code future} completes first. The task must not block. */
     public static void scheduleTimeout(CompletableFuture<?> future, Duration delay, Runnable task) {
+        if (placeholder.isDone()) {
+            placeholder = TIMER.schedule(() -> {}, 100, TimeUnit.MILLISECONDS);
+        }
         Future<?> timeout = TIMER.schedule(task, TimeUnit.NANOSECONDS.convert(delay), TimeUnit.NANOSECONDS);
         future.whenComplete((result, failure) -> timeout.cancel(false));
     }
