@@ -13,8 +13,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * Keeps calls away from an instance that has announced its shutdown, while a cached list still shows it as UP.
  *
  * <p>A server that finishes a slow request refuses new connections, but leaves its idle ones open, and a POST would be
- * lost in one. The ejection therefore continues while a probe is refused. The instance does not count as unreachable,
- * because it may restart on its port and take over from the next instance that stops.
+ * lost in one. A removed container's address is silent, and a call would wait for its connect timeout. The ejection
+ * therefore continues until a probe connects. The instance does not count as unreachable, because it may restart on its
+ * port and take over from the next instance that stops.
  *
  * <p>This class is thread-safe.
  */
@@ -24,8 +25,11 @@ final class StoppingInstance {
 
     private static final Duration PROBE_INTERVAL = Duration.ofSeconds(1);
 
-    /** Outlasts the 30 s for which Spring Boot waits for slow requests. */
-    private static final int MAX_PROBES = 35;
+    /** A probe of a silent address blocks a thread until its timeout. */
+    private static final Duration SILENT_PROBE_INTERVAL = Duration.ofSeconds(5);
+
+    /** Outlasts a drain and the 30 s for which Spring Boot then waits for slow requests. */
+    private static final Duration MAX_EJECTION = Duration.ofSeconds(42);
 
     private final AtomicBoolean isProbing = new AtomicBoolean();
     private final CallEnvironment environment;
@@ -39,30 +43,39 @@ final class StoppingInstance {
         StoppingInstance instance =
                 InternalLoadBalancer.memory(selection, StoppingInstance.class, () -> new StoppingInstance(environment));
         if (instance.isProbing.compareAndSet(false, true)) {
-            instance.scheduleProbe(selection, EJECTION.minus(PROBE_INTERVAL), 1);
+            long deadlineNanos = environment.runtime().time().nanoTime() + MAX_EJECTION.toNanos();
+            instance.scheduleProbe(selection, EJECTION.minus(PROBE_INTERVAL), deadlineNanos);
         }
     }
 
-    private void scheduleProbe(Selection selection, Duration delay, int number) {
+    private void scheduleProbe(Selection selection, Duration delay, long deadlineNanos) {
         try {
             environment
                     .runtime()
                     .scheduler()
-                    .schedule(() -> probe(selection, number), delay.toMillis(), TimeUnit.MILLISECONDS);
+                    .schedule(() -> probe(selection, deadlineNanos), delay.toMillis(), TimeUnit.MILLISECONDS);
         } catch (RejectedExecutionException closed) {
             // A closed Rollcall makes no more calls.
         }
     }
 
-    private void probe(Selection selection, int number) {
+    private void probe(Selection selection, long deadlineNanos) {
+        long remainingNanos = deadlineNanos - environment.runtime().time().nanoTime();
+        if (remainingNanos <= 0) {
+            isProbing.set(false);
+            return;
+        }
+        // The ejection must not end while the probe waits for a silent address.
+        InternalLoadBalancer.endEjectionAfter(selection, Duration.ofNanos(remainingNanos));
         InstanceHealth.of(selection, environment)
                 .probeConnection(environment.probes().forInstance(selection.instance()), environment.background())
                 .thenAccept(result -> {
-                    if (result == ProbeResult.REFUSED && number < MAX_PROBES) {
-                        InternalLoadBalancer.extendEjection(selection, PROBE_INTERVAL.multipliedBy(2));
-                        scheduleProbe(selection, PROBE_INTERVAL, number + 1);
-                    } else {
+                    if (result == ProbeResult.CONNECTED) {
+                        InternalLoadBalancer.endEjectionAfter(selection, PROBE_INTERVAL);
                         isProbing.set(false);
+                    } else {
+                        Duration delay = result == ProbeResult.REFUSED ? PROBE_INTERVAL : SILENT_PROBE_INTERVAL;
+                        scheduleProbe(selection, delay, deadlineNanos);
                     }
                 });
     }
