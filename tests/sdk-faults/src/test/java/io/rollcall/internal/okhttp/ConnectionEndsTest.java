@@ -1,5 +1,6 @@
 package io.rollcall.internal.okhttp;
 
+import static io.rollcall.internal.call.RetryDecision.BODY_IS_CONSUMED;
 import static io.rollcall.testing.process.RealTime.sleep;
 import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -159,7 +160,7 @@ class ConnectionEndsTest {
             assertThat(reads).isEqualTo(testCase.end() == End.RESET_AFTER_READING ? 1 : 0);
             // A body that cannot be replayed may hit the closed connection before the client reads the rejection.
             String uncertainMessage = "may have been processed";
-            assertThat(result).containsAnyOf(uncertainMessage, refused ? "REFUSED_STREAM" : uncertainMessage);
+            assertThat(result).containsAnyOf(uncertainMessage, refused ? BODY_IS_CONSUMED : uncertainMessage);
         }
     }
 
