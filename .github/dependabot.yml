@@ -11,9 +11,6 @@ updates:
       plugins:
         patterns: ['*-maven-plugin', 'org.apache.maven.plugins:*']
     ignore:
-      # Error Prone 2.43 and later need JDK 21, but the build must work on JDK 17.
-      - dependency-name: com.google.errorprone:error_prone_core
-        versions: ['>=2.43']
       # A formatter update reformats every file, so update it by hand in a separate commit.
       - dependency-name: com.palantir.javaformat:palantir-java-format
       # docs/reference/versioning.md names the supported Spring versions.

@@ -30,7 +30,7 @@ body:
     id: platform
     attributes:
       label: JDK, operating system, and Spring Boot if you use it
-      placeholder: JDK 17.0.15, Debian 12, Spring Boot 4.1.0
+      placeholder: JDK 25.0.3, Debian 12, Spring Boot 4.1.0
     validations:
       required: true
   - type: dropdown

@@ -14,7 +14,6 @@ concurrency:
 
 jobs:
   verify:
-    name: JDK ${{ matrix.jdk }}
     runs-on: ubuntu-latest
     # The job runs on Debian because tests unpack servers from Debian packages and install Chromium.
     # The sysctl enables IPv6, which Docker disables, because tests listen on ::1.
@@ -22,10 +21,6 @@ jobs:
       image: debian:bookworm
       options: --sysctl net.ipv6.conf.all.disable_ipv6=0
     timeout-minutes: 60
-    strategy:
-      fail-fast: false
-      matrix:
-        jdk: [17, 21, 25]
     env:
       HOME: /root # Makes the shell and Java use the same home directory.
     defaults:
@@ -33,21 +28,24 @@ jobs:
         shell: bash
     steps:
       - name: Tools
-        run: apt-get -qq update && apt-get -qq install -y --no-install-recommends ca-certificates git maven npm procps
+        run: apt-get -qq update && apt-get -qq install -y --no-install-recommends ca-certificates git libatomic1 maven procps
       - uses: actions/checkout@v6
         with:
           fetch-depth: 0 # .ci/new-files compares with an old commit.
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
-          java-version: ${{ matrix.jdk }}
+          java-version: 25
           cache: maven
+      - uses: actions/setup-node@v6
+        with:
+          node-version: 26
       - run: .ci/run
       - name: Reports of the tests
         if: failure()
         uses: actions/upload-artifact@v6
         with:
-          name: surefire-reports-${{ matrix.jdk }}
+          name: surefire-reports
           path: '**/target/surefire-reports/'
 
   other-systems:
@@ -66,10 +64,12 @@ jobs:
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
-          java-version: 17
+          java-version: 25
           cache: maven
-      - run: ./rollcall demo
-      - run: mvn -B verify
+      - run: |
+          source .ci/use-toolchain
+          ./rollcall demo
+          mvn -B verify
       - name: Reports of the tests
         if: failure()
         uses: actions/upload-artifact@v6

@@ -38,7 +38,7 @@
     <dependency>
       <groupId>org.wiremock.integrations</groupId>
       <artifactId>wiremock-spring-boot-standalone</artifactId>
-      <version>4.0.9</version>
+      <version>4.1.0</version>
       <scope>test</scope>
     </dependency>
   </dependencies>

@@ -14,8 +14,8 @@
 
   <properties>
     <!-- Uses the newest Spring release line. The starter's own tests use an older one. -->
-    <spring-boot.version>4.2.0</spring-boot.version>
-    <spring-cloud.version>2026.0.0</spring-cloud.version>
+    <spring-boot.version>4.2.1</spring-boot.version>
+    <spring-cloud.version>2026.0.1</spring-cloud.version>
     <micrometer.version>1.18.0</micrometer.version>
   </properties>
 

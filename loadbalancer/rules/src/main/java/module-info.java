@@ -1,6 +1,6 @@
 /** Reads load balancer policies from YAML or JSON. */
 module io.rollcall.rules {
-    requires re2j; // an automatic module, named after its JAR file
+    requires com.google.re2j;
     requires transitive io.rollcall.loadbalancer;
     requires org.snakeyaml.engine;
 

@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
  *       exceed the limit, so use a dedicated executor.
  *   <li>Without {@code maxQueuedCalls}, a call is rejected only if 10,000 calls wait and none has started for a minute.
  *       A long queue delays asynchronous calls to other services.
- *   <li>Before JDK 24, or with a base client, asynchronous calls share 4,096 threads, of which each service can always
- *       use 8. On virtual threads, {@code sendAsync} has a default limit of 16,384.
+ *   <li>With a base client, asynchronous calls share 4,096 threads, of which each service can always use 8. On virtual
+ *       threads, {@code sendAsync} has a default limit of 16,384.
  *   <li>External hosts share one bulkhead with the default limits. So do OkHttp's WebSockets, and all services if the
  *       balanced client has its own event listener. An OkHttp dispatcher with limits of at least 1,024 replaces the
  *       defaults.
@@ -44,9 +44,8 @@ public final class Bulkhead {
 
     /**
      * Returns the default bulkhead, which limits only asynchronous calls that occupy one of Rollcall's threads. Each
-     * service may have 1,024 such calls. On JDK 24 and later, {@code sendAsync} has a separate limit of 16,384 calls if
-     * the service has no attempt timeout. A call is rejected only if 10,000 calls are waiting and the queue has not
-     * advanced for a minute.
+     * service may have 1,024 such calls. {@code sendAsync} has a separate limit of 16,384 calls if the service has no
+     * attempt timeout. A call is rejected only if 10,000 calls are waiting and the queue has not advanced for a minute.
      */
     public static Bulkhead defaults() {
         return DEFAULTS;

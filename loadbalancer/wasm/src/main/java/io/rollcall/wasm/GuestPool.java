@@ -73,7 +73,7 @@ final class GuestPool {
     }
 
     private @Nullable GuestSlot acquireSlot() {
-        int firstIndex = (int) Thread.currentThread().getId();
+        int firstIndex = (int) Thread.currentThread().threadId();
         for (int i = 0; i < slots.length; i++) {
             GuestSlot slot = slots[firstIndex + i & slots.length - 1];
             if (slot.tryAcquire()) {

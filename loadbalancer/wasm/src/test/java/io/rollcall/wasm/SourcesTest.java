@@ -73,7 +73,7 @@ class SourcesTest {
         return Prerequisite.program(
                 "asc",
                 "ROLLCALL_ASC_DIR",
-                "assemblyscript-0.28.20/node_modules/.bin",
+                "assemblyscript-0.28.21/node_modules/.bin",
                 "loadbalancer/wasm/samples/install-compilers.sh");
     }
 }

@@ -21,8 +21,6 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.security.NoSuchAlgorithmException;
-import java.security.Provider;
-import java.security.Security;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,15 +30,12 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import okhttp3.OkHttpClient;
-import okhttp3.Protocol;
 import okhttp3.Response;
 import okhttp3.tls.HandshakeCertificates;
 import okhttp3.tls.HeldCertificate;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledForJreRange;
-import org.junit.jupiter.api.condition.JRE;
 import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -51,7 +46,6 @@ import org.springframework.web.client.RestClient;
 /** Tests the built-in clients on virtual threads, with a server that supports HTTP/2. */
 @Isolated("Counts the carriers of the JVM, and sets its default SSL context")
 @Tag("extended")
-@EnabledForJreRange(min = JRE.JAVA_21)
 class VirtualThreadsTest {
     private static final URI SERVICE = URI.create("https://reports/");
 
@@ -155,44 +149,11 @@ class VirtualThreadsTest {
         assertThat(call).succeedsWithin(AWAIT_TIMEOUT);
     }
 
-    @Test
-    void avoidsHttp2OnlyIfItWouldPinAndNobodyAsksForIt() throws Exception {
-        HttpClient client = rollcall.javaHttpClient();
-        HttpClient http2Client = rollcall.javaHttpClient(newBaseClient()
-                .protocols(List.of(Protocol.HTTP_2, Protocol.HTTP_1_1))
-                .build());
-        HttpRequest.Builder request = HttpRequest.newBuilder(SERVICE);
-
-        String defaultProtocol =
-                virtualThreads.submit(() -> fetchProtocol(client, request)).get();
-        List<String> otherProtocols = virtualThreads
-                .submit(() -> List.of(
-                        fetchProtocol(client, request.copy().version(HttpClient.Version.HTTP_2)),
-                        fetchProtocol(http2Client, request),
-                        client.sendAsync(request.build(), BodyHandlers.ofString())
-                                .get()
-                                .body()))
-                .get();
-
-        assertThat(defaultProtocol).isEqualTo(Runtime.version().feature() < 24 ? "HTTP/1.1" : "HTTP/2.0");
-        assertThat(otherProtocols).containsOnly("HTTP/2.0");
-        assertThat(fetchProtocol(client, request)).as("on a platform thread").isEqualTo("HTTP/2.0");
-    }
-
-    @Test
-    void keepsHttp2WithOtherTlsProvider() throws Exception {
-        HttpClient client = rollcall.javaHttpClient(newBaseClient().build());
-        Provider provider = new Provider("OtherTls", "1", "Is listed, but never used") {};
-        provider.put("SSLContext.TLS", "unused");
-        Security.insertProviderAt(provider, 1);
-        try {
-            assertThat(virtualThreads
-                            .submit(() -> fetchProtocol(client, HttpRequest.newBuilder(SERVICE)))
-                            .get())
-                    .isEqualTo("HTTP/2.0");
-        } finally {
-            Security.removeProvider(provider.getName());
-        }
+    @ParameterizedTest
+    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "PLAIN_JDK")
+    void usesHttp2(Client client) throws Exception {
+        assertThat(virtualThreads.submit(() -> fetchProtocol(client, SERVICE)).get())
+                .isEqualTo("HTTP/2.0");
     }
 
     /** Reads the carriers' stacks, because {@code jdk.tracePinnedThreads} does not report {@code Object.wait}. */

@@ -11,8 +11,6 @@ import java.util.stream.Stream;
 import okhttp3.RequestBody;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledForJreRange;
-import org.junit.jupiter.api.condition.JRE;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -73,14 +71,12 @@ class LostInstanceTest {
     }
 
     @Test
-    @EnabledForJreRange(min = JRE.JAVA_21)
     void shedsExcessWithVirtualThreads() {
         assertThat(measureFailedPercent(POOL_BOUND, 65, SHED_LOAD, VIRTUAL_THREADS))
                 .isLessThanOrEqualTo(35);
     }
 
     @Test
-    @EnabledForJreRange(min = JRE.JAVA_21)
     void servesAllCallsIfVirtualThreadsRemoveBottleneck() {
         assertThat(measureFailedPercent(THREAD_BOUND, 65, SHED_LOAD, VIRTUAL_THREADS))
                 .isLessThan(2);

@@ -1,6 +1,5 @@
 package io.rollcall.spring.internal.call;
 
-import io.rollcall.internal.runtime.VirtualThreads;
 import io.rollcall.internal.timer.CallTimer;
 import io.rollcall.loadbalancer.internal.concurrent.DaemonThreads;
 import io.rollcall.loadbalancer.internal.text.DurationFormat;
@@ -72,7 +71,7 @@ final class DetachedExchange {
         });
         try {
             // Only a virtual thread can be interrupted while it waits for a socket.
-            return VirtualThreads.isCurrentThreadVirtual() ? result.get() : result.join();
+            return Thread.currentThread().isVirtual() ? result.get() : result.join();
         } catch (InterruptedException e) {
             onAbandoned.run();
             result.cancel(false);

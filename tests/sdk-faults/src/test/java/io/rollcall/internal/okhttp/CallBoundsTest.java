@@ -38,9 +38,7 @@ import okhttp3.Protocol;
 import okhttp3.Response;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledForJreRange;
 import org.junit.jupiter.api.condition.EnabledOnOs;
-import org.junit.jupiter.api.condition.JRE;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -273,16 +271,13 @@ class CallBoundsTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    @EnabledForJreRange(min = JRE.JAVA_21)
     void interruptAbortsCallOnVirtualThread(boolean hasAttemptTimeout) throws Exception {
         configureAttemptTimeout(hasAttemptTimeout);
         HttpInstance hangingInstance = users.startHanging();
         HttpInstance other = users.start();
         CompletableFuture<Throwable> failure = new CompletableFuture<>();
-        Thread caller = (Thread) Thread.class
-                .getMethod("startVirtualThread", Runnable.class)
-                .invoke(null, (Runnable) () -> failure.complete(
-                        failureOf(users.client().newCall(TestedService.request().build()))));
+        Thread caller = Thread.startVirtualThread(() -> failure.complete(
+                failureOf(users.client().newCall(TestedService.request().build()))));
         await().until(() -> hangingInstance.requests().size() == 1);
 
         caller.interrupt();

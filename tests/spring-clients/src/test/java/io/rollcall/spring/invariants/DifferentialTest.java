@@ -8,7 +8,6 @@ import io.rollcall.loadbalancer.policy.Hedging;
 import io.rollcall.loadbalancer.policy.ServicePolicy;
 import io.rollcall.spring.invariants.Exchange.Head;
 import io.rollcall.spring.invariants.Exchange.Request;
-import io.rollcall.spring.invariants.Payload.Kind;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -88,9 +87,7 @@ class DifferentialTest {
                                 .hedging(Hedging.after(LONG_TIMEOUT))
                                 .build());
                 for (int i = 0; i < requests.size(); i++) {
-                    if (!breaksConnection(client, requests.get(i))) {
-                        compare(client, requests.get(i), SERVICES.get(i % SERVICES.size()), server);
-                    }
+                    compare(client, requests.get(i), SERVICES.get(i % SERVICES.size()), server);
                 }
                 awaitNothingInFlight(client);
             }
@@ -99,14 +96,6 @@ class DifferentialTest {
         assertThat(seenDifferences)
                 .as("the allowed differences that still exist")
                 .containsExactly(AllowedDifference.values());
-    }
-
-    /** The plain request would fail the next one. Spring 7 ends an empty body twice. */
-    private static boolean breaksConnection(Client client, Request request) {
-        return Runtime.version().feature() < 25
-                && client.name().equals("@RollcallBalanced WebClient")
-                && request.body() == Kind.BYTES
-                && request.size() == 0;
     }
 
     private void compare(Client client, Request request, String service, RecordingServer server) {

@@ -41,7 +41,7 @@ record Consumption(Map<Long, ThreadUsage> threads) {
     static Consumption snapshot() {
         Map<Long, ThreadUsage> threads = new HashMap<>();
         for (ThreadInfo thread : THREADS.getThreadInfo(THREADS.getAllThreadIds())) {
-            if (thread == null || thread.getThreadId() == Thread.currentThread().getId()) {
+            if (thread == null || thread.getThreadId() == Thread.currentThread().threadId()) {
                 continue;
             }
             long id = thread.getThreadId();
