@@ -100,7 +100,7 @@ public final class MeasuredProcess implements AutoCloseable {
         for (long id : threads.getAllThreadIds()) {
             Cost cost = new Cost(threads.getThreadAllocatedBytes(id), threads.getThreadCpuTime(id));
             boolean isAlive = cost.bytes >= 0 && cost.cpuNanos >= 0;
-            if (isAlive && id != Thread.currentThread().getId()) {
+            if (isAlive && id != Thread.currentThread().threadId()) {
                 costs.put(id, cost);
             }
         }
