@@ -29,7 +29,7 @@ class PublishedPomsTest {
     void doesNotRaiseSpringOrJUnitVersion(String module) throws Exception {
         Document pom = DocumentBuilderFactory.newInstance()
                 .newDocumentBuilder()
-                .parse(Path.of("../..", module, ".flattened-pom.xml").toFile());
+                .parse(Path.of("../..", module, "target/.flattened-pom.xml").toFile());
 
         assertThat(XPathFactory.newInstance().newXPath().evaluate(VERSION_RAISING_DEPENDENCIES, pom))
                 .isEmpty();

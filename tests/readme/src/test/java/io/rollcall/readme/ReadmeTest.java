@@ -12,7 +12,7 @@ import io.rollcall.testing.process.ChildProcess;
 import io.rollcall.testing.process.ConsulAgent;
 import java.io.IOException;
 import java.io.InputStream;
-import java.net.URL;
+import java.net.URI;
 import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
@@ -174,7 +174,8 @@ class ReadmeTest {
     }
 
     private static String getOrder(String authority) throws IOException {
-        try (InputStream response = new URL("http://" + authority + "/orders/7").openStream()) {
+        try (InputStream response =
+                URI.create("http://" + authority + "/orders/7").toURL().openStream()) {
             return new String(response.readAllBytes(), UTF_8);
         }
     }
