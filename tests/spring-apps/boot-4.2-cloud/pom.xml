@@ -15,6 +15,7 @@
   <description>An application with the newest Spring Boot and Spring Cloud.</description>
 
   <properties>
+    <java.version>25</java.version>
     <maven.deploy.skip>true</maven.deploy.skip>
     <maven.install.skip>true</maven.install.skip>
     <!-- Always repackage. Otherwise, an unchanged application would keep the Rollcall jars of the previous build. -->

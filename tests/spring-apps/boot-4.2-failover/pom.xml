@@ -15,6 +15,7 @@
   <description>An application with an interceptor, a filter, aspects and resilience4j's starter, for FailoverTest.</description>
 
   <properties>
+    <java.version>25</java.version>
     <maven.deploy.skip>true</maven.deploy.skip>
     <maven.install.skip>true</maven.install.skip>
     <!-- Always repackage. Otherwise, an unchanged application would keep the Rollcall jars of the previous build. -->

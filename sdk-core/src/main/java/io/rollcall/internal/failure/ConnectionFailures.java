@@ -53,10 +53,7 @@ public final class ConnectionFailures {
             // HttpURLConnection reports the status -1 for a response that is not HTTP, and Spring rejects that status.
             "Status code '-1' should be a three-digit positive integer",
             AttemptFailure.PROTOCOL_ERROR,
-            // The client of JDK 17 received REFUSED_STREAM.
-            "Received RST_STREAM: Stream not processed",
-            AttemptFailure.REJECTED,
-            // Newer JDKs: REFUSED_STREAM, or a GOAWAY whose last stream precedes this one (RFC 9113, section 8.7).
+            // The JDK's client: REFUSED_STREAM, or a GOAWAY whose last stream precedes this one (RFC 9113, 8.7).
             "request not processed by peer",
             AttemptFailure.REJECTED);
 

@@ -44,7 +44,7 @@ class WasmPageTest {
         String installOutput = run(install[0]);
         Prerequisite.requireFile(
                 clone.resolve("loadbalancer/wasm/samples/node_modules/.bin/asc"),
-                "install Node.js 20, and go online once. npm printed: " + installOutput);
+                "install Node.js 26, and go online once. npm printed: " + installOutput);
 
         String actualOutput = run(install[1] + blocks.get(2));
 

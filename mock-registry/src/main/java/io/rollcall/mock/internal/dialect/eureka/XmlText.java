@@ -72,7 +72,7 @@ final class XmlText {
             }
             return root instanceof ObjectNode object ? object : DialectJson.object();
         } catch (XMLStreamException | CharacterCodingException | MissingResourceException e) {
-            // The parser of JDK 17 throws MissingResourceException for a syntax error that it has no message for.
+            // The JDK's parser throws MissingResourceException for a syntax error that it has no message for.
             throw malformedBody();
         }
     }

@@ -182,9 +182,7 @@ class SpringConnectionEndsTest {
                 // Nothing is retried after a client's own timeout.
                 .filter(cell -> cell.end() != End.SILENT || cell.method() == HttpMethod.POST)
                 // On JDK 25, the JDK's client itself fails about 50% of these requests.
-                .filter(cell -> cell.client() != Client.HTTP_2_REST_CLIENT_OVER_JDK || cell.end() != End.CLOSED_UNREAD)
-                // Before JDK 24, the JDK's client fails the request in progress when it receives GOAWAY.
-                .filter(cell -> cell.client() != Client.HTTP_2_REST_CLIENT_OVER_JDK || cell.end() != End.ANNOUNCED);
+                .filter(cell -> cell.client() != Client.HTTP_2_REST_CLIENT_OVER_JDK || cell.end() != End.CLOSED_UNREAD);
     }
 
     @ParameterizedTest(name = "{0}")
