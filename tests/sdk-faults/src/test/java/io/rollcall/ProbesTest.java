@@ -80,7 +80,7 @@ class ProbesTest {
         await().untilAsserted(() -> assertThat(get("/healthz/ready"))
                 .isEqualTo("503 {\"ready\":false,\"registrations\":1,\"notReady\":[{\"service\":\"orders\","
                         + "\"id\":\"o-1\",\"state\":\"REGISTERED\",\"status\":\"DOWN\",\"reason\":\"db: refused\"}]}"));
-        assertThat(registeredInstance().status()).isEqualTo(RegisteredStatus.DOWN);
+        await().untilAsserted(() -> assertThat(registeredInstance().status()).isEqualTo(RegisteredStatus.DOWN));
         db = Result.up();
         await().until(() -> get("/healthz/ready").startsWith("200"));
     }
