@@ -22,7 +22,7 @@ for version in "$@"; do
     # The class path is in alphabetical order, and hessian's classes have to come first.
     mkdir "$new/first" "$new/classes"
     mv "$new"/lib/hessian-4.*.jar "$new/first/"
-    javac -proc:none -cp "$new/lib/*" -d "$new/classes" "$here/servers/Nacos${version/./}.java"
+    javac --release 17 -proc:none -cp "$new/lib/*" -d "$new/classes" "$here/servers/Nacos${version/./}.java"
     mv -T "$new" "$dir" 2>/dev/null || [ -d "$dir" ]
   fi
   echo "$dir"
