@@ -10,6 +10,7 @@ import org.springframework.web.client.RestTemplate;
 import org.springframework.web.reactive.function.client.WebClient;
 
 @SpringBootApplication
+@SuppressWarnings("removal") // Applications still use RestTemplate.
 public class FailoverApplication {
     public static void main(String[] args) {
         SpringApplication.run(FailoverApplication.class, args);

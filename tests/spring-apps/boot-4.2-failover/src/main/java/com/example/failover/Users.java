@@ -21,6 +21,7 @@ import reactor.core.publisher.Mono;
 /** Calls user-service with each of Spring's clients. */
 @RestController
 @CircuitBreaker(name = "users")
+@SuppressWarnings("removal") // Applications still use RestTemplate.
 class Users {
     private static final String URL = "http://user-service/users/7";
 

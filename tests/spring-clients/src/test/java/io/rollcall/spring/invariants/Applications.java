@@ -46,6 +46,7 @@ import org.springframework.web.servlet.function.RouterFunction;
 import org.springframework.web.servlet.function.ServerResponse;
 
 /** Runs both gateways and an application with all other clients. */
+@SuppressWarnings("removal") // Applications still use RestTemplate.
 final class Applications implements AutoCloseable {
     /** The header that tells a gateway the service or the address to which it forwards a request. */
     static final String TARGET_HEADER = "X-Target";

@@ -45,6 +45,7 @@ import reactor.adapter.JdkFlowAdapter;
 import reactor.core.publisher.Flux;
 
 /** Uses a client as an application would, and blocks until the exchange is over. */
+@SuppressWarnings("removal") // Applications still use RestTemplate.
 interface Sender {
     void send(Exchange exchange) throws Exception;
 

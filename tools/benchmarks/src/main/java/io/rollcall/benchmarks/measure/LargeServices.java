@@ -1,5 +1,7 @@
 package io.rollcall.benchmarks.measure;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.rollcall.Rollcall;
 import io.rollcall.benchmarks.experiment.Experiment;
 import io.rollcall.benchmarks.experiment.MeasuredValue;
@@ -23,10 +25,10 @@ import okhttp3.ConnectionPool;
 import okhttp3.OkHttpClient;
 import okhttp3.Request;
 import org.apache.hc.client5.http.classic.methods.HttpGet;
-import org.apache.hc.client5.http.impl.classic.BasicHttpClientResponseHandler;
 import org.apache.hc.client5.http.impl.classic.CloseableHttpClient;
 import org.apache.hc.client5.http.impl.classic.HttpClients;
 import org.apache.hc.client5.http.impl.io.PoolingHttpClientConnectionManagerBuilder;
+import org.apache.hc.core5.http.io.entity.EntityUtils;
 
 /**
  * Measures how the CPU time of a call grows with the number of instances. One thread calls through each client in turn.
@@ -84,8 +86,9 @@ final class LargeServices implements Experiment {
             Client jdk = new Client(() -> jdkClient
                     .send(HttpRequest.newBuilder(nextUrl.get()).build(), BodyHandlers.ofString())
                     .body());
-            Client apache = new Client(
-                    () -> apacheClient.execute(new HttpGet(nextUrl.get()), new BasicHttpClientResponseHandler()));
+            Client apache = new Client(() -> apacheClient.execute(
+                    new HttpGet(nextUrl.get()),
+                    response -> EntityUtils.toString(response.getEntity(), UTF_8, Integer.MAX_VALUE)));
             List<Client> clients = List.of(balanced, unpartitioned, jdk, apache);
             for (Client client : clients) {
                 client.sendCalls(urls.size() == SIZES.get(0) ? JIT_WARM_UP_CALLS : WARM_UP_CALLS);

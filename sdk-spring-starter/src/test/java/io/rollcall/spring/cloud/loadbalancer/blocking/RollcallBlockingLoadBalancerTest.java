@@ -44,6 +44,7 @@ import org.springframework.web.client.ResourceAccessException;
 import org.springframework.web.client.RestClient;
 import org.springframework.web.client.RestTemplate;
 
+@SuppressWarnings("removal") // Applications still use RestTemplate.
 class RollcallBlockingLoadBalancerTest {
     private final MockRegistry registry = Fleet.registry();
     private final Fleet users = Fleet.start(registry, "user-service", "1.0.0", "1.0.0");

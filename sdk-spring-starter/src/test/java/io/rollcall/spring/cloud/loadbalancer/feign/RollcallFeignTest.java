@@ -9,6 +9,7 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
 import feign.Client;
+import feign.DefaultClient;
 import feign.Request;
 import feign.Response;
 import feign.RetryableException;
@@ -295,7 +296,7 @@ class RollcallFeignTest {
         final List<Integer> readTimeouts = new ArrayList<>();
 
         RecordingSubclass(LoadBalancerClient client, LoadBalancerClientFactory factory) {
-            super(new Client.Default(null, null), client, factory, List.of());
+            super(new DefaultClient(null, null), client, factory, List.of());
         }
 
         @Override

@@ -66,6 +66,7 @@ import reactor.core.publisher.Mono;
         group = "reactive",
         types = ClientsApplication.ReactiveUsers.class,
         clientType = HttpServiceGroup.ClientType.WEB_CLIENT)
+@SuppressWarnings("removal") // Applications still use RestTemplate.
 class ClientsApplication {
     private static final java.net.http.HttpClient PLAIN_CLIENT = java.net.http.HttpClient.newHttpClient();
     private static final String RETRY_AFTER = HttpHeaders.RETRY_AFTER;
