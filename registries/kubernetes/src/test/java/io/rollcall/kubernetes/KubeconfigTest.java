@@ -294,6 +294,34 @@ class KubeconfigTest {
                 .hasNoCause();
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "  token: secret: 1",
+                "\ttoken: secret",
+                "  token: \"secret",
+                "  token secret",
+                "  token: *secret",
+                "  token: !secret a",
+                "  token: !secret!a b",
+                "  name: secret"
+            })
+    void namesLineOfSyntaxErrorButNoSecret(String line) throws IOException {
+        Files.writeString(home.resolve(".kube/config"), "users:\n- user: {}\n  name: a\n" + line + "\nkind: Config\n");
+
+        assertThatThrownBy(() -> connect("kubernetes:///"))
+                .hasMessageContaining("line 4")
+                .hasMessageNotContaining("secret")
+                .hasNoCause();
+    }
+
+    @Test
+    void refusesFileWhoseValuesWouldFillTheHeap() throws IOException {
+        Files.writeString(home.resolve(".kube/config"), "users: [" + "a,".repeat(1_400_000) + "]");
+
+        assertThatThrownBy(() -> connect("kubernetes:///")).hasMessageContaining("more than 1000000 values");
+    }
+
     /** The SDK uses a stored list only if it comes from a registry with the same name. */
     @Test
     void namesRegistryByEverythingThatSelectsInstances() throws IOException {

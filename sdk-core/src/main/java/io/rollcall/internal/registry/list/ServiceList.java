@@ -27,13 +27,19 @@ record ServiceList(long revision, List<String> services, Map<String, ServiceView
     /**
      * Parses the next version of the list. Invalid entries are skipped.
      *
-     * @param json an object that maps each service name to its instances
+     * @param document an object whose key {@code services} maps each service name to its instances
      */
-    ServiceList parseNextVersion(JsonNode json, InvalidEntries invalidEntries) {
+    ServiceList parseNextVersion(JsonNode document, InvalidEntries invalidEntries) {
+        JsonNode json = document.path("services");
         List<String> names = invalidEntries.readServiceNames(json.propertyNames());
         Map<String, ServiceView> newViews = new HashMap<>();
         for (String service : names) {
             newViews.put(service, parseView(service, json.path(service), invalidEntries));
+        }
+        // Other keys may hold anchors, so they are a mistake only if somebody looks them up as a service.
+        for (String key : document.propertyNames()) {
+            InvalidEntry entry = new InvalidEntry(key, "it is outside of services (expected: indented below that key)");
+            newViews.computeIfAbsent(key, service -> updateView(view(service), List.of(), List.of(entry)));
         }
         for (String previousService : views.keySet()) {
             newViews.computeIfAbsent(previousService, service -> updateView(view(service), List.of(), List.of()));

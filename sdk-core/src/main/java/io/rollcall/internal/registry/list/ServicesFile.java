@@ -146,16 +146,16 @@ final class ServicesFile implements Supplier<ServiceList> {
         if (failure != null) {
             throw failure;
         }
-        JsonNode services = parseDocument(content).path("services");
-        if (!services.isObject()) {
+        JsonNode document = parseDocument(content);
+        if (!document.path("services").isObject()) {
             throw new UnreadableException("it lacks the key services, which lists the instances of each service");
         }
-        return services;
+        return document;
     }
 
     private JsonNode parseDocument(byte[] content) throws UnreadableException {
         try {
-            return file.toString().endsWith(".json") ? Json.object(content) : Yaml.read(content);
+            return file.toString().endsWith(".json") ? Json.object(content) : Yaml.read(content, false);
         } catch (NoClassDefFoundError e) {
             throw new UnreadableException("YAML needs org.snakeyaml:snakeyaml-engine on the class path, which"
                     + " rollcall-rules and the Spring starter include. A .json file needs no extra library");

@@ -22,7 +22,8 @@ final class StaticList {
      * @throws IllegalArgumentException if the URL is malformed or an instance is invalid
      */
     static Supplier<ServiceList> of(URI url, BackendContext context) {
-        ObjectNode json = Json.newObject();
+        ObjectNode document = Json.newObject();
+        ObjectNode json = document.putObject("services");
         for (String service : url.getRawSchemeSpecificPart().split(";", -1)) {
             int separatorIndex = service.indexOf('=');
             if (separatorIndex > 0) {
@@ -44,7 +45,7 @@ final class StaticList {
         json.properties()
                 .forEach(service -> service.getValue().forEach(entry -> InstanceParser.read(service.getKey(), entry)));
         ServiceList list =
-                ServiceList.EMPTY.parseNextVersion(json, new InvalidEntries("static:", context.onInvalidEntries()));
+                ServiceList.EMPTY.parseNextVersion(document, new InvalidEntries("static:", context.onInvalidEntries()));
         return () -> list;
     }
 }

@@ -4,6 +4,7 @@ import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.rollcall.model.InstanceStatus;
 import io.rollcall.model.InvalidEntry;
 import io.rollcall.model.ServiceInstance;
 import io.rollcall.registry.BackendContext;
@@ -247,6 +248,97 @@ class ServicesFileTest {
         assertThat(users().instances())
                 .singleElement()
                 .satisfies(instance -> assertThat(instance.metadata()).isEmpty());
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "{ip: 10.0.0.3, port: 8080, metadata: {env:staging, weight:0, team:a:b}}",
+                "{ip: 10.0.0.3, port: 8080, metadata: {env=staging, weight = 0, team=a:b}}",
+                "{ip: 10.0.0.3, port: 8080, metadata: {Env: staging, WEIGHT :0, team: 'a:b'}}",
+                "10.0.0.3:8080?env = staging & weight= 0 & team = a:b",
+                "10.0.0.3:8080?Env=staging&Weight=0&team=a:b",
+                "10.0.0.3:8080?env:staging&weight:0&team=a:b&"
+            })
+    void readsMistypedMetadataAsMeant(String entry) throws IOException {
+        write("services:\n  user-service:\n    - " + entry);
+
+        assertThat(users().instances()).singleElement().satisfies(instance -> {
+            assertThat(instance.env()).isEqualTo("staging");
+            assertThat(instance.weight()).isZero();
+            assertThat(instance.metadata("team")).isEqualTo("a:b");
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "{ip: 10.0.0.3, port: 8080, metadata: {env: prod, env:staging}}",
+                "{ip: 10.0.0.3, port: 8080, metadata: {zone:a env:staging}}",
+                "{ip: 10.0.0.3, port: 8080, metadata: {env:staging zone: a}}",
+                "{ip: 10.0.0.3, port: 8080, metadata: {env staging}}",
+                "10.0.0.3:8080?Env=staging&env=prod",
+                "10.0.0.3:8080?zone=a,env=staging",
+                "10.0.0.3:8080?zone=a?weight=0",
+                "10.0.0.3:8080?status=AWAY"
+            })
+    void skipsEntryWithAmbiguousMetadata(String entry) throws IOException {
+        write(TWO_INSTANCES + "    - " + entry);
+
+        assertThat(addresses(users())).containsExactly("10.0.0.1:8080", "10.0.0.2:8080");
+        assertThat(users().invalidEntries())
+                .singleElement()
+                .satisfies(invalidEntry -> assertThat(invalidEntry.reason()).contains("(expected: "));
+    }
+
+    @Test
+    void readsStatusAndSecureFromAddress() throws IOException {
+        write("services: {user-service: '10.0.0.3:8080?status=down&Secure=true'}");
+
+        assertThat(users().instances()).singleElement().satisfies(instance -> {
+            assertThat(instance.status()).isEqualTo(InstanceStatus.DOWN);
+            assertThat(instance.secure()).isTrue();
+            assertThat(instance.metadata()).isEmpty();
+        });
+    }
+
+    @Test
+    void keepsCustomMetadataThatResemblesMistake() throws IOException {
+        write("""
+                services:
+                  user-service:
+                    ip: 10.0.0.3
+                    port: 8080
+                    metadata: {"urn:team": a, status: beta, Zone: b, docs: "http://a/?version=2", flag}
+                """);
+
+        assertThat(users().instances().getFirst().metadata())
+                .isEqualTo(Map.of(
+                        "urn:team",
+                        "a",
+                        "status",
+                        "beta",
+                        "Zone",
+                        "b",
+                        "zone",
+                        "b",
+                        "docs",
+                        "http://a/?version=2",
+                        "flag",
+                        ""));
+    }
+
+    @Test
+    void explainsServiceThatIsNotIndented() throws IOException {
+        write("services:\n  order-service: 10.0.0.3:8080\nuser-service:\n  - 10.0.0.1:8080");
+
+        assertThat(users().invalidEntries())
+                .singleElement()
+                .satisfies(entry -> assertThat(entry.reason()).contains("outside of services", "indent"));
+        assertThat(registry.services()).containsExactly("order-service");
+
+        write(TWO_INSTANCES);
+        assertThat(readAfterSettling().invalidEntries()).isEmpty();
     }
 
     @Test
