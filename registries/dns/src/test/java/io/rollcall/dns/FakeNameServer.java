@@ -15,6 +15,7 @@ import org.xbill.DNS.CNAMERecord;
 import org.xbill.DNS.DClass;
 import org.xbill.DNS.Flags;
 import org.xbill.DNS.Message;
+import org.xbill.DNS.NSRecord;
 import org.xbill.DNS.Name;
 import org.xbill.DNS.Record;
 import org.xbill.DNS.SRVRecord;
@@ -80,6 +81,15 @@ final class FakeNameServer implements AutoCloseable {
 
     static byte[] failure(Message query, int code) {
         return response(query, code, name -> null);
+    }
+
+    /** Responds with only the name of another server. Without {@code flags}, that is a referral. */
+    static byte[] nameServerOnly(Message query, int... flags) throws IOException {
+        Message response = new Message(failure(query, 0));
+        Arrays.stream(flags).forEach(response.getHeader()::setFlag);
+        Name zone = Name.fromString("shop.test.");
+        response.addRecord(new NSRecord(zone, DClass.IN, 1, Name.fromString("ns", zone)), Section.AUTHORITY);
+        return response.toWire();
     }
 
     /** Responds with a CNAME that points to a longer name. */

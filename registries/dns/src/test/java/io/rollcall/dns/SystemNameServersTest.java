@@ -81,6 +81,14 @@ class SystemNameServersTest {
         }
     }
 
+    @Test
+    void asksTheSecondServerAfterReferral() throws Exception {
+        try (FakeNameServer referringServer = FakeNameServer.start(FakeNameServer::nameServerOnly)) {
+            assertThat(fetch("orders", "shop.test", referringServer.uri("").getPort(), SECOND.port()))
+                    .hasSize(1);
+        }
+    }
+
     /** Knot responds with REFUSED to names outside its zone. */
     @Test
     void searchContinuesAfterABrokenDomain() {

@@ -8,6 +8,7 @@ import io.rollcall.random.Randomness;
 import io.rollcall.registry.RegistryBackend;
 import io.rollcall.registry.RegistryException;
 import io.rollcall.registry.internal.json.UnreadableException;
+import io.rollcall.registry.internal.view.BrokenServiceException;
 import io.rollcall.time.TimeSource;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
@@ -19,9 +20,10 @@ import org.jspecify.annotations.Nullable;
  * breaker permits a trial call after 1 s, and the delay doubles up to 8 s while trials fail. Jitter shortens each delay
  * by up to 50%, so that clients do not all retry at the same time.
  *
- * <p>Only {@linkplain RegistryException.Kind#isTransient() transient} failures count. If an endpoint rejects a request,
- * it has responded and is therefore healthy. An unreadable response for a single service does not count as a failure
- * either. If consecutive responses for two different services are unreadable, the endpoint counts as failed.
+ * <p>Only {@linkplain RegistryException.Kind#isTransient() transient} failures count. If an endpoint rejects a request
+ * or reports a broken service, it has responded and is therefore healthy. An unreadable response for a single service
+ * does not count as a failure either. If consecutive responses for two different services are unreadable, the endpoint
+ * counts as failed.
  *
  * <p>This class is thread-safe. Its monitor guards the creation of the breaker.
  */
@@ -62,7 +64,7 @@ final class GuardedEndpoint {
                             .waitIntervalFunctionInOpenState(openings -> TimeUnit.NANOSECONDS.toMillis(
                                     OPEN_STATE_BACKOFF.equalJitterNanos(openings, randomness)))
                             .permittedNumberOfCallsInHalfOpenState(1)
-                            .recordException(GuardedEndpoint::isTransient)
+                            .recordException(GuardedEndpoint::isOutage)
                             .build());
             for (int call = 0; call < SLIDING_WINDOW_SIZE; call++) {
                 result.onSuccess(0, TimeUnit.NANOSECONDS);
@@ -76,8 +78,10 @@ final class GuardedEndpoint {
         breaker = null;
     }
 
-    private static boolean isTransient(Throwable failure) {
-        return !(failure instanceof RegistryException e) || e.kind().isTransient();
+    /** Returns whether the circuit breaker counts {@code failure}. */
+    static boolean isOutage(Throwable failure) {
+        return !(failure instanceof RegistryException e)
+                || (e.kind().isTransient() && !(e.getCause() instanceof BrokenServiceException));
     }
 
     /** Returns whether a call is permitted now. If the result is true, the caller must invoke {@link #call}. */
@@ -156,7 +160,7 @@ final class GuardedEndpoint {
     }
 
     void recordFailure(long startNanos, Throwable failure) {
-        if (isTransient(failure)) {
+        if (isOutage(failure)) {
             getOrCreateBreaker().onError(time.nanoTime() - startNanos, TimeUnit.NANOSECONDS, failure);
         } else {
             recordSuccess(startNanos);
