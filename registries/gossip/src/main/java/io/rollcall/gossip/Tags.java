@@ -6,11 +6,13 @@ import io.rollcall.registry.internal.view.ForeignInstance;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.util.Collection;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -19,6 +21,10 @@ import org.jspecify.annotations.Nullable;
  * tags are instance metadata. If a process has several instances or one large instance, other members
  * {@linkplain DetailsFetcher fetch the instances over TCP}. In that case, the tags contain only the service names and a
  * {@code details} tag with the revision of the instances.
+ *
+ * <p>Consul reads some tags of every member in its pool, and lets no agent join if it objects to them. An instance with
+ * such metadata prefixes these tags with an underscore. It also has a {@code details} tag, so that members that do not
+ * know the prefix fetch the instance instead.
  */
 final class Tags {
     static final String SERVICE = "service";
@@ -41,6 +47,15 @@ final class Tags {
     private static final int MAGIC_BYTE = 255;
     /** The maximum number of metadata entries in tags. Larger instances are fetched through {@link DetailsFetcher}. */
     private static final int MAX_METADATA = 32;
+
+    private static final String ESCAPE_PREFIX = "_";
+    private static final Set<String> CONSUL_TAGS = Set.of(ID, "build", "role", "segment", "ap");
+    /**
+     * The metadata that Consul objects to. With a version as its build, a member needs a unique id. The other tags put
+     * it into the wrong datacenter, network segment or admin partition.
+     */
+    private static final Pattern CONSUL_METADATA =
+            Pattern.compile("(?s)build=.*\\d\\.\\d+\\.\\d.*|role=(node|consul)|(segment|ap)=.+");
 
     private Tags() {}
 
@@ -81,7 +96,18 @@ final class Tags {
         putUnlessDefault(tags, STATUS, instance.status(), InstanceStatus.UP);
         putUnlessDefault(tags, GENERATION, instance.generation(), 0L);
         putUnlessDefault(tags, REGISTERED, instance.registeredAt(), 0L);
-        return encode(tags);
+        boolean confusesConsul = tags.entrySet().stream()
+                .anyMatch(tag -> CONSUL_METADATA
+                        .matcher(tag.getKey() + "=" + tag.getValue())
+                        .matches());
+        return encode(confusesConsul ? escape(tags, instance) : tags);
+    }
+
+    private static Map<String, String> escape(Map<String, String> tags, ServiceInstance instance) {
+        Map<String, String> escapedTags = new TreeMap<>(Map.of(DETAILS, DetailsFetcher.revision(List.of(instance))));
+        tags.forEach((key, value) -> escapedTags.put(
+                CONSUL_TAGS.contains(key) || key.startsWith(ESCAPE_PREFIX) ? ESCAPE_PREFIX + key : key, value));
+        return escapedTags;
     }
 
     private static void putUnlessDefault(Map<String, String> tags, String name, Object value, Object defaultValue) {
@@ -92,6 +118,18 @@ final class Tags {
 
     private static byte[] encode(Map<String, String> tags) {
         return Values.write(MAGIC_BYTE, tags);
+    }
+
+    /** Returns the tags as they were before {@link #escape}, or unchanged if they were not escaped. */
+    static Map<String, String> unescape(Map<String, String> tags) {
+        if (!tags.containsKey(DETAILS) || !tags.containsKey(ESCAPE_PREFIX + ID)) {
+            return tags;
+        }
+        Map<String, String> plainTags = new TreeMap<>();
+        tags.forEach((key, value) ->
+                plainTags.put(key.startsWith(ESCAPE_PREFIX) ? key.substring(1).intern() : key, value));
+        plainTags.remove(DETAILS);
+        return plainTags;
     }
 
     /** Decodes the tags of a member. Returns an empty map if the metadata does not contain tags. */
