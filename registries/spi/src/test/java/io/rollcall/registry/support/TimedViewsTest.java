@@ -187,6 +187,26 @@ class TimedViewsTest {
         assertThat(buildView("one").incarnation()).isEqualTo(initialView.incarnation());
     }
 
+    /** If the SDK used the late list, it would take the next list for a deliberate removal. */
+    @Test
+    void lateListAddsNoInstanceThatNewerListLacks() {
+        ServiceView knownView = buildView("one");
+        long lateRevision = views.revision();
+        buildView(knownView, "one");
+        List<ServiceInstance> instances = List.of(
+                knownView.instances().getFirst(),
+                ServiceInstance.named("orders")
+                        .id("other")
+                        .host("10.0.0.2")
+                        .port(8080)
+                        .build());
+
+        ServiceView lateView = views.view(
+                "orders", lateRevision, new InvalidEntries.Entries<>(instances, List.of()), Set.of(), knownView);
+
+        assertThat(lateView.supersedes(knownView)).isFalse();
+    }
+
     /** Builds a view without a previous view, as a new watch does. */
     private ServiceView buildView(String... ids) {
         return buildView(null, ids);

@@ -32,7 +32,8 @@ class CacheSimulationTest {
     @CsvSource({
         "405402044867, a restarted node still lacks an instance that a peer has listed",
         "405402072464, the registry lists other instances than the stored list",
-        "405402084917, a restarted node is empty and then slow for longer than the retention period"
+        "405402084917, a restarted node is empty and then slow for longer than the retention period",
+        "405402178413, a late list of a peer arrives between two lists of a restarted node"
     })
     void keepsPromisesWithSeedThatOnceFailed(long seed, String scenario) {
         runSeeds(LongStream.of(seed));
