@@ -63,8 +63,13 @@ final class Application extends Workload implements AutoCloseable {
 
     /** Lets the application finish its startup, and waits for its readiness probe. */
     void finishStartup() {
-        process.writeLine("");
+        continueStartup();
         waitFor("the readiness probe").until(this::isReady);
+    }
+
+    /** Lets the application finish its startup. Its port is already open. */
+    void continueStartup() {
+        process.writeLine("");
     }
 
     /** Applies the check that the page recommends for deployments. */

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -66,6 +67,38 @@ class DefaultDeploymentTest {
                     List.of(instances.get(0), additions.get(0), additions.get(1)),
                     launch(registry, server, Fleet.SERVICE, 3));
             System.out.printf("%s: none of %d calls failed%n", registry, traffic.callCount());
+        }
+    }
+
+    /**
+     * Eureka's cache hides the successor for most of the drain, which must not move calls to the rolled-back version.
+     */
+    @Test
+    void longDrainCoversPlatformThatWaitsOnlyForPort() {
+        DefaultRegistry registry = DefaultRegistry.EUREKA;
+        String stable = "rollcall.drain-delay: 40s\nrollcall.instance.version: 1.0.0\n";
+        String rollback = """
+                rollcall.services.%s.routes:
+                  - split: [{weight: 100, to: {version: 1.x}}, {weight: 0, to: {version: 2.x}}]
+                """.formatted(Fleet.SERVICE);
+        try (DefaultRegistry.Server server = registry.start()) {
+            Application oldInstance = launch(server, Fleet.SERVICE, stable);
+            Application rolledBack = launch(server, Fleet.SERVICE, "rollcall.instance.version: 2.0.0\n");
+            Application caller = launch(server, Fleet.CALLER, rollback);
+            Stream.of(oldInstance, rolledBack).parallel().forEach(Application::finishStartup);
+            caller.finishStartup();
+            startTraffic(caller);
+            Application successor = launch(server, Fleet.SERVICE, stable);
+            awaitSecondOfEurekaCycle(8);
+
+            successor.continueStartup();
+            oldInstance.stopWithin(Duration.ofSeconds(50));
+
+            traffic.awaitCalls(20);
+            traffic.verify(applications);
+            assertThat(traffic.findArrivalsByUser(List.of(rolledBack), List.of()))
+                    .isEmpty();
+            System.out.printf("EUREKA with a drain of 40 s: none of %d calls failed%n", traffic.callCount());
         }
     }
 
@@ -127,11 +160,20 @@ class DefaultDeploymentTest {
         }
     }
 
-    /** The host is set only because the servers of a test listen on loopback. */
     private List<Application> launch(
             DefaultRegistry registry, DefaultRegistry.Server server, String service, int count) {
-        String yaml = "rollcall.registry: " + server.url() + "\nrollcall.instance.host: 127.0.0.1\n";
-        Path logs = Path.of("target/surefire-reports/Default-" + registry).toAbsolutePath();
+        return launch("Default-" + registry, server, service, "", count);
+    }
+
+    private Application launch(DefaultRegistry.Server server, String service, String settings) {
+        return launch("LongDrain", server, service, settings, 1).getFirst();
+    }
+
+    /** The host is set only because the servers of a test listen on loopback. */
+    private List<Application> launch(
+            String logFolder, DefaultRegistry.Server server, String service, String settings, int count) {
+        String yaml = "rollcall.registry: " + server.url() + "\nrollcall.instance.host: 127.0.0.1\n" + settings;
+        Path logs = Path.of("target/surefire-reports", logFolder).toAbsolutePath();
         STARTUP_LOCK.lock();
         try {
             List<Application> newApplications = IntStream.range(0, count)
