@@ -177,7 +177,7 @@ class OwnEnvTest {
     }
 
     private LoadBalancer balancer(ServicePolicy.Builder policy, List<ServiceInstance> instances) {
-        LoadBalancer balancer = InternalLoadBalancer.builder(Fleet.SERVICE, new HashSet<>(), () -> ownEnvs)
+        LoadBalancer balancer = InternalLoadBalancer.builder(Fleet.SERVICE, new HashSet<>(), () -> ownEnvs, () -> {})
                 .policy(policy.build())
                 .randomness(Randomness.seeded(1))
                 .clock(new VirtualTime())
