@@ -52,6 +52,20 @@ class OutlierDetectionTest {
                 .endsWith("4 of its last 4 calls failed, against 0% at the other instances");
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {2, 3})
+    void doesNotClaimThatOtherInstancesWorkIfAllHaveFailed(int instances) {
+        SimulatedService service = new SimulatedService(instances, "round-robin");
+        for (int i = 0; i < 20 * instances; i++) {
+            service.balancer.select(RequestContext.empty()).complete(Outcome.CONNECTION_REFUSED);
+        }
+
+        assertThat(service.healthEvents)
+                .filteredOn(event -> event.degraded())
+                .isNotEmpty()
+                .noneMatch(event -> event.reason().contains("at the other instances"));
+    }
+
     @Test
     void restoresShareAfterSuccesses() {
         LoadBalancer balancer = balancer(4, defaults -> {});

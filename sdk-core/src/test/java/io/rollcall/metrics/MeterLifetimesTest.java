@@ -93,6 +93,17 @@ class MeterLifetimesTest {
     }
 
     @Test
+    void countsNoEjectionForOrdinaryStop() {
+        watchService("user-service");
+
+        metrics.onInstanceEjected(new InstanceEjectedEvent(USER_1, "it is shutting down", Duration.ofSeconds(8)));
+        metrics.onInstanceEjected(new InstanceEjectedEvent(USER_2, "5 failures", Duration.ofSeconds(8)));
+
+        assertThat(meters.get("rollcall.loadbalancer.ejections").counter().count())
+                .isEqualTo(1);
+    }
+
+    @Test
     void metersAreRemovedWithTheService() {
         watchService("order-service");
         List<Meter.Id> initialIds = ids();

@@ -12,4 +12,7 @@ import java.time.Duration;
  *     rises. If the instance is unreachable, this is the time until the first probe.
  * @since 0.1
  */
-public record InstanceEjectedEvent(ServiceInstance instance, String reason, Duration duration) {}
+public record InstanceEjectedEvent(ServiceInstance instance, String reason, Duration duration) {
+    /** The reason if the instance has announced an ordinary stop. No call to it has failed. */
+    public static final String SHUTTING_DOWN = "it is shutting down";
+}

@@ -17,6 +17,8 @@ import io.rollcall.internal.call.shared.CallObservers;
 import io.rollcall.internal.call.shared.CircuitBreakers;
 import io.rollcall.loadbalancer.LoadBalancer;
 import io.rollcall.loadbalancer.Selection;
+import io.rollcall.loadbalancer.event.LoadBalancerListener;
+import io.rollcall.loadbalancer.event.PanicEvent;
 import io.rollcall.loadbalancer.policy.RetryPolicy;
 import io.rollcall.loadbalancer.policy.ServicePolicy;
 import io.rollcall.model.RequestContext;
@@ -43,8 +45,17 @@ abstract class DelegatedCallFixture {
     final List<CallAttemptEvent> attempts = new ArrayList<>();
     final List<RetrySuspendedEvent> suspensions = new ArrayList<>();
     final List<CallObserver> observers = new ArrayList<>();
-    final LoadBalancer balancer =
-            LoadBalancer.builder("users").clock(time).randomness(() -> 0).build();
+    final List<PanicEvent> panics = new ArrayList<>();
+    final LoadBalancer balancer = LoadBalancer.builder("users")
+            .clock(time)
+            .randomness(() -> 0)
+            .listener(new LoadBalancerListener() {
+                @Override
+                public void onPanic(PanicEvent event) {
+                    panics.add(event);
+                }
+            })
+            .build();
     boolean idempotent = true;
     boolean replayable = true;
     boolean secure;
