@@ -4,6 +4,7 @@ import io.rollcall.mock.fault.Fault;
 import io.rollcall.mock.fault.FaultBuilder;
 import io.rollcall.mock.fault.FaultEffect;
 import io.rollcall.mock.fault.FaultSchedule;
+import io.rollcall.mock.instance.InstanceValidator;
 import io.rollcall.mock.internal.check.RegistryJson;
 import io.rollcall.mock.internal.fault.FaultPlan;
 import io.rollcall.mock.internal.http.JsonBody;
@@ -159,7 +160,8 @@ final class PageRoutes {
                 leases.heartbeat().toMillis(),
                 controlsEnabled,
                 store.preservedServices(),
-                store.activity(),
+                store.activity().start(),
+                store.activity().events(),
                 store.drains().all(),
                 controlsEnabled ? activeFaults() : List.of(),
                 controlsEnabled
@@ -198,8 +200,9 @@ final class PageRoutes {
             long seconds) {
         private void injectFault(FaultPlan faults) {
             FaultBuilder operationBuilder = operation == null ? faults.on() : faults.on(operation);
-            FaultBuilder builder =
-                    service == null || service.isBlank() ? operationBuilder : operationBuilder.service(service.strip());
+            FaultBuilder builder = service == null || service.isBlank()
+                    ? operationBuilder
+                    : operationBuilder.service(requireMatchable(service.strip()));
             Duration delay = Duration.ofMillis(delayMillis);
             FaultSchedule schedule = (effect == FaultEffect.Kind.RESPOND
                             ? builder.respond(status)
@@ -212,6 +215,19 @@ final class PageRoutes {
             } else {
                 schedule.untilCleared();
             }
+        }
+
+        /** Rejects a service that no request can name, because the fault would never fire. */
+        private String requireMatchable(String name) {
+            InstanceValidator.service("service", name);
+            if (operation == Operation.SERVICES) {
+                throw new ProblemException(
+                        Kind.INVALID_VALUE,
+                        "service: " + name
+                                + " (expected: none, because a request for the list of services names no service)",
+                        "Leave the service empty, or choose other requests.");
+            }
+            return name;
         }
     }
 

@@ -43,6 +43,7 @@ record PageState(
             long heartbeatMillis,
             boolean controls,
             long preservedServices,
+            ActivityLog.Start start,
             List<ActivityLog.Event> events,
             Set<DrainedInstances.Instance> drained,
             List<ListedFault> faults,

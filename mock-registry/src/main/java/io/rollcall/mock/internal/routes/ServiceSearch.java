@@ -9,10 +9,12 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.StringJoiner;
+import java.util.stream.Stream;
 
 /**
  * Implements the web UI's search over service names and instance IDs, addresses, statuses and metadata. An instance
- * must match every word. Results are cached until a service changes. Not thread-safe.
+ * must match every word, and {@code key=value} matches only a whole entry. Results are cached until a service changes.
+ * Not thread-safe.
  */
 final class ServiceSearch {
     private final InstanceQueries store;
@@ -24,7 +26,14 @@ final class ServiceSearch {
         this.store = store;
         this.words = query.isBlank()
                 ? List.of()
-                : List.of(query.strip().toLowerCase(Locale.ROOT).split("\\s+"));
+                : Stream.of(query.strip().toLowerCase(Locale.ROOT).split("\\s+"))
+                        .map(ServiceSearch::delimit)
+                        .toList();
+    }
+
+    /** Adds the spaces that surround an entry in the searched text. The web UI does the same. */
+    private static String delimit(String word) {
+        return word.indexOf('=') < 1 ? word : " " + word + (word.endsWith("=") ? "" : " ");
     }
 
     private record Result(long revision, boolean found) {}
@@ -53,7 +62,7 @@ final class ServiceSearch {
     }
 
     private boolean matches(RegisteredInstance instance, boolean isSuspect) {
-        StringJoiner text = new StringJoiner(" ");
+        StringJoiner text = new StringJoiner(" ", " ", " ");
         text.add(instance.serviceName()).add(instance.id()).add(address(instance));
         text.add(instance.status().name()).add(isSuspect ? "suspect" : "");
         text.add("weight=" + instance.metadata().getOrDefault("weight", "100"));

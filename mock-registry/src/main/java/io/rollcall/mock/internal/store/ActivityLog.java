@@ -12,6 +12,10 @@ public final class ActivityLog {
     private final RegistryClock clock;
     private final Deque<Event> events = new ArrayDeque<>();
     private long lastNumber;
+    private Start start = new Start(0, 0);
+
+    /** The start of the registry, at a time in epoch milliseconds. */
+    public record Start(long time, int restoredInstances) {}
 
     /** A change of one instance. The numbers are consecutive and start at 1. The time is in epoch milliseconds. */
     public record Event(long number, long time, String service, String id, String description) {}
@@ -27,7 +31,19 @@ public final class ActivityLog {
         }
     }
 
-    synchronized List<Event> events() {
+    /** Starts the log anew, because restoring an instance is no change of that instance. */
+    public synchronized void recordStart(int restoredInstances) {
+        events.clear();
+        lastNumber = 0;
+        start = new Start(clock.millis(), restoredInstances);
+    }
+
+    public synchronized Start start() {
+        return start;
+    }
+
+    /** Returns the latest changes, oldest first. */
+    public synchronized List<Event> events() {
         return List.copyOf(events);
     }
 }

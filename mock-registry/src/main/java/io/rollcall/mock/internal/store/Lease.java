@@ -25,6 +25,7 @@ final class Lease {
     private final boolean isHeld;
     private volatile RegisteredInstance instance;
     private volatile long deadline;
+    private volatile boolean isRestored;
     /** The time when the instance last contacted this registry directly, or {@link #ENDED} if it never has. */
     private volatile long lastContactNanos;
 
@@ -46,6 +47,7 @@ final class Lease {
         this.instance = instance;
         this.size = size;
         this.isHeld = origin == Origin.HELD;
+        this.isRestored = origin == Origin.RESTORED;
         this.terms = isHeld ? LeaseTerms.UNLIMITED : time.terms(instance);
         this.registeredNanos = registeredNanos;
         long previousContactNanos = previousLease == null ? ENDED : previousLease.lastContactNanos;
@@ -90,7 +92,17 @@ final class Lease {
         }
         long idleNanos = Math.max(0, now - (currentDeadline - terms.ttl()));
         long remainingNanos = Math.max(0, time.effectiveDeadline(currentDeadline, terms) - now);
-        return Optional.of(new LeaseInfo(instance.id(), idleNanos / 1_000_000, remainingNanos / 1_000_000));
+        return Optional.of(new LeaseInfo(instance.id(), idleNanos / 1_000_000, remainingNanos / 1_000_000, isRestored));
+    }
+
+    /** Returns the time since the last renewal. The result is meaningless after the lease has ended. */
+    long silentNanos(long now) {
+        return now - (deadline - terms.ttl());
+    }
+
+    /** Returns whether the lease was restored after a restart, and has not been renewed since. */
+    boolean isRestored() {
+        return isRestored;
     }
 
     long registeredNanos() {
@@ -146,6 +158,7 @@ final class Lease {
                 return false;
             }
             if (DEADLINE.compareAndSet(this, currentDeadline, Math.max(currentDeadline, now + terms.ttl()))) {
+                isRestored = false;
                 return true;
             }
         }

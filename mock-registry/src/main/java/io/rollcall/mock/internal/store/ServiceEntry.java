@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.StringJoiner;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -134,7 +135,12 @@ final class ServiceEntry {
             hasGrace = true;
         }
         leases.put(instance.id(), lease);
-        recordChange(instance.id(), previousLease == null ? "joined" : describe(previousLease.instance(), instance));
+        if (previousLease != null && previousLease.instance().equals(instance)) {
+            recentChanges.add(instance.id());
+        } else {
+            recordChange(
+                    instance.id(), previousLease == null ? "joined" : describe(previousLease.instance(), instance));
+        }
         jsonBytes += size.json();
         departures.removeIf(departure -> departure.id().equals(instance.id()));
         if (previousLease != null) {
@@ -156,14 +162,20 @@ final class ServiceEntry {
     }
 
     private static String describe(RegisteredInstance previous, RegisteredInstance current) {
+        StringJoiner changes = new StringJoiner(", ").setEmptyValue("updated its registration");
         if (previous.generation() != current.generation()) {
-            return "registered again";
-        } else if (previous.status() != current.status()) {
-            return previous.status() + " → " + current.status();
-        } else if (!previous.ip().equals(current.ip()) || previous.port() != current.port()) {
-            return "changed its address";
+            changes.add("registered again");
         }
-        return previous.metadata().equals(current.metadata()) ? "updated its registration" : "changed its metadata";
+        if (previous.status() != current.status()) {
+            changes.add(previous.status() + " → " + current.status());
+        }
+        if (!previous.ip().equals(current.ip()) || previous.port() != current.port()) {
+            changes.add("changed its address");
+        }
+        if (!previous.metadata().equals(current.metadata())) {
+            changes.add("changed its metadata");
+        }
+        return changes.toString();
     }
 
     /** Ends a lease and removes its instance. The caller must hold the lock. */
@@ -181,9 +193,16 @@ final class ServiceEntry {
     private void removeLease(Lease lease, Departure.Reason reason, String description, long now) {
         RegisteredInstance instance = lease.instance();
         leases.remove(instance.id(), lease);
-        recordChange(instance.id(), description);
-        departures.add(new Departure(instance.id(), instance.generation(), reason, now));
+        activity.add(name, instance.id(), description);
+        addDeparture(instance, reason, now);
         jsonBytes -= lease.size().json();
+    }
+
+    /** Tells clients why an instance is not listed. The caller must hold the lock. */
+    void addDeparture(RegisteredInstance instance, Departure.Reason reason, long now) {
+        recentChanges.add(instance.id());
+        departures.removeIf(departure -> departure.id().equals(instance.id()));
+        departures.add(new Departure(instance.id(), instance.generation(), reason, now));
     }
 
     /** Returns the estimated JSON size of the instance list. The caller must hold the lock. */
@@ -205,10 +224,10 @@ final class ServiceEntry {
         long earliestExpiry = Long.MAX_VALUE;
         List<Lease> expiredLeases = new ArrayList<>();
         for (Lease lease : leases.values()) {
+            long silentSeconds = TimeUnit.NANOSECONDS.toSeconds(lease.silentNanos(now));
             if (lease.endIfExpired(time, now)) {
-                LeaseTerms terms = time.terms(lease.instance());
-                long seconds = TimeUnit.NANOSECONDS.toSeconds(terms.ttl() + terms.grace());
-                removeLease(lease, time.expiryReason(), "expired: no heartbeat for " + seconds + " s", now);
+                String silence = silentSeconds + " s" + (lease.isRestored() ? " since the restart" : "");
+                removeLease(lease, time.expiryReason(), "expired: no heartbeat for " + silence, now);
                 expiredLeases.add(lease);
                 expiries.addLast(now);
             } else {

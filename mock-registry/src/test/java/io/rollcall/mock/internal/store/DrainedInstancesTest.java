@@ -1,7 +1,6 @@
 package io.rollcall.mock.internal.store;
 
 import static io.rollcall.mock.instance.RegisteredStatus.DRAINING;
-import static io.rollcall.mock.instance.RegisteredStatus.UP;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -33,8 +32,7 @@ class DrainedInstancesTest {
 
             store.drains().resume("orders", "drained");
 
-            RegisteredStatus ownStatus = statusOf("control");
-            assertThat(statusOf("drained")).as("round %d", round).isEqualTo(ownStatus == DRAINING ? UP : ownStatus);
+            assertThat(statusOf("drained")).as("round %d", round).isEqualTo(statusOf("control"));
         }
     }
 
@@ -48,7 +46,7 @@ class DrainedInstancesTest {
         fixture.advance(Duration.ofSeconds(10));
         fixture.store.drains().resume("orders", "dead");
 
-        assertThat(fixture.store.leases("orders")).containsExactly(new LeaseInfo("dead", 20_000, 10_000));
+        assertThat(fixture.store.leases("orders")).containsExactly(new LeaseInfo("dead", 20_000, 10_000, false));
         fixture.advance(Duration.ofSeconds(10));
         assertThat(fixture.ids("orders")).isEmpty();
     }

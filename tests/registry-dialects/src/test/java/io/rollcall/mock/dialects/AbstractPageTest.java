@@ -4,12 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.rollcall.mock.MockRegistry;
+import io.rollcall.mock.MockRegistryBuilder;
 import io.rollcall.mock.instance.RegistrationRequest;
+import io.rollcall.testing.process.ServerProcess;
 import java.io.IOException;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
+import java.util.List;
 import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -56,6 +59,29 @@ abstract class AbstractPageTest {
     void replaceRegistry(MockRegistry newRegistry) {
         registry.close();
         registry = newRegistry;
+    }
+
+    /** Starts a registry on a port that stays free for {@link #restartAs}. */
+    void startOnFixedPort(MockRegistryBuilder builder) {
+        replaceRegistry(builder.port(ServerProcess.freePort()).start());
+    }
+
+    /** Replaces the registry with another one at the same address, as a restart of its process does. */
+    void restartAs(MockRegistryBuilder builder) {
+        registry.close();
+        registry = builder.port(registry.port()).start();
+    }
+
+    /** Returns the lines of "Recent changes", newest first, without the lines about the page's connection. */
+    List<String> changes(String selector) {
+        return browser.texts(selector).stream()
+                .map(line -> line.substring("00:00:00".length()))
+                .filter(line -> !line.contains("respond"))
+                .toList();
+    }
+
+    void awaitChanges(String... changes) {
+        eventually(() -> assertThat(changes("#log li")).containsExactly(changes));
     }
 
     /** Sends a request to the registry directly, bypassing the browser, and returns the status. */

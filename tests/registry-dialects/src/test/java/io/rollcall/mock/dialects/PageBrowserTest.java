@@ -26,6 +26,7 @@ class PageBrowserTest extends AbstractPageTest {
         open(registry);
 
         assertThat(browser.find("#none").isDisplayed()).isTrue();
+        assertThat(browser.find("#cli").getText()).startsWith("./rollcall register ");
         assertThat(browser.texts("#curl")).first().asString().contains(registry.uri() + "/services/register");
         assertThat(browser.accessibilityFaults()).isEmpty();
     }
@@ -112,7 +113,7 @@ class PageBrowserTest extends AbstractPageTest {
                     .startsWith("late: heartbeat "));
 
             eventually(() -> assertThat(browser.find("#none").isDisplayed()).isTrue());
-            assertThat(browser.texts("#log li")).first().asString().endsWith("o-1 expired: no heartbeat for 3 s");
+            assertThat(browser.texts("#log li")).first().asString().contains("o-1 expired: no heartbeat for ");
         }
     }
 
@@ -324,7 +325,7 @@ class PageBrowserTest extends AbstractPageTest {
         browser.find("#on").click();
         eventually(
                 () -> assertThat(browser.texts("h2")).contains("service-0025").doesNotContain("service-0000"));
-        assertThat(browser.texts("#log li")).isEmpty();
+        assertThat(browser.texts("#log li")).first().asString().endsWith("service-1999: i-1999 joined");
 
         browser.find("#find").sendKeys("team=t777");
         eventually(() -> assertThat(browser.texts("#services h2")).containsExactly("service-0777", "service-1777"));
@@ -393,6 +394,25 @@ class PageBrowserTest extends AbstractPageTest {
                 suffix.setStart(version, '1.4.0-'.length);
                 return [...suffix.getClientRects()].filter(line => line.width > 0).length;
                 """)).isEqualTo(1L);
+    }
+
+    @Test
+    void breaksNoWordWithWideFont() {
+        register("orders", "o-1", "env", "production", "weight", "10000", "team", "checkout");
+        registry.drain("orders", "o-1", true);
+        open(registry);
+
+        browser.run("document.body.style.fontFamily = 'Verdana, DejaVu Sans'");
+
+        assertThat(browser.run("""
+                return [...document.querySelectorAll('.act button, [data-name=where] bdi, [data-name=weight], .status *, .entry bdi')]
+                  .filter(element => {
+                    const text = document.createRange();
+                    text.selectNodeContents(element);
+                    const cell = element.closest('td').getBoundingClientRect();
+                    return text.getClientRects().length > 1 || text.getBoundingClientRect().right > cell.right;
+                  }).map(element => element.textContent).join();
+                """)).isEqualTo("");
     }
 
     @Test

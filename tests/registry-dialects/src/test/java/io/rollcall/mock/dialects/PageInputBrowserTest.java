@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rollcall.mock.MockRegistry;
 import io.rollcall.mock.instance.RegisteredStatus;
+import io.rollcall.mock.instance.RegistrationRequest;
 import java.time.Instant;
+import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -169,5 +171,110 @@ class PageInputBrowserTest extends AbstractPageTest {
 
         awaitTexts(IDS, "o-1");
         assertThat(browser.texts("#log li")).singleElement().asString().endsWith("orders: o-1 joined");
+    }
+
+    @Test
+    void drainsEveryRowOnQuickClicks() {
+        IntStream.rangeClosed(1, 4).forEach(i -> register("orders", "o-" + i));
+        open(registry);
+        List<Point> buttons = IntStream.rangeClosed(1, 4)
+                .mapToObj(i -> browser.centerOf("tr:nth-child(" + i + ") .act button"))
+                .toList();
+        Instant start = Instant.now();
+
+        for (int i = 0; i < buttons.size(); i++) {
+            browser.click(buttons.get(i), start.plusMillis(350L * i), 1);
+            int drainCount = i + 1;
+            eventually(() -> assertThat(browser.texts(".badge.DRAINING")).hasSize(drainCount));
+        }
+
+        assertThat(browser.centerOf("tr:last-child .act button"))
+                .as("no row has moved")
+                .isEqualTo(buttons.getLast());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"weight=100, a", "build=b1, a", "build=b10, b", "old.build=, b", "note=two words, b"})
+    void findsOnlyExactMetadataValue(String search, String id) {
+        register("orders", "a", "weight", "100", "build", "b1");
+        register("orders", "b", "weight", "1000", "build", "b10", "old.build", "b1", "note", "two words");
+        register("users", "c", "weight", "1001", "build", "b100", "note", "twofold words");
+        open(registry);
+
+        browser.find("#find").sendKeys(search);
+
+        eventually(() -> assertThat(browser.run("return document.querySelector('#services').children.length"))
+                .as("services that the registry has found")
+                .isEqualTo(1L));
+        awaitTexts(IDS, id);
+    }
+
+    @Test
+    void keepsExpandedMetadataAndItsFocusIfRowChanges() {
+        RegistrationRequest.Builder registration = instance("orders", "o-1");
+        IntStream.range(0, 8).forEach(i -> registration.metadata("key" + i, "1"));
+        registry.register(registration.build());
+        open(registry);
+        browser.find(".more summary").sendKeys(Keys.ENTER);
+
+        registry.register(registration.status(RegisteredStatus.DOWN).build());
+        awaitTexts("td.status", "DOWN");
+
+        assertThat(browser.run("return document.activeElement.textContent")).isEqualTo("and 2 more");
+        assertThat(browser.texts(".entry")).hasSize(8);
+
+        register("orders", "o-1");
+        awaitTexts(".entry");
+        assertThat(browser.run("return document.activeElement.tagName")).isEqualTo("SUMMARY");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"'', svc 07, A-Z a-z", "'', 'svc-07, svc-08', A-Z a-z", "SERVICES, svc-07, names no service"})
+    void rejectsFaultThatCannotFire(String operation, String service, String reason) {
+        open(registry);
+        browser.find("#order").click();
+        browser.find("#operation [value='" + operation + "']").click();
+
+        browser.find("#service").sendKeys(service, Keys.ENTER);
+
+        eventually(() ->
+                assertThat(browser.texts("#refused")).singleElement().asString().contains(service, reason));
+        assertThat(registry.faults().active()).isEmpty();
+    }
+
+    @Test
+    void keepsOneSearchPerViewAndSaysWhichRequestsItCovers() throws Exception {
+        register("orders", "o-1", "env", "prod");
+        register("orders", "o-2");
+        send("GET", "/services/orders/instances", "");
+        for (int i = 0; i < 100; i++) {
+            send("GET", "/services", "");
+        }
+        open(registry);
+        browser.find("#find").sendKeys("env=prod");
+        awaitTexts(IDS, "o-1");
+
+        browser.find("#see-requests").click();
+        awaitTexts("#journal caption", "100 requests. The list and the search cover only the newest 100.");
+        assertThat(browser.texts("#received tr")).hasSize(100);
+        browser.find("#find").sendKeys("instances");
+        awaitTexts("#journal caption", "0 requests. The list and the search cover only the newest 100.");
+
+        browser.find("#see-services").click();
+        assertThat(browser.find("#find").getDomProperty("value")).isEqualTo("env=prod");
+        awaitTexts(IDS, "o-1");
+    }
+
+    @Test
+    void returnsToPreviousPageIfLastPageEmpties() {
+        IntStream.range(0, 26).forEach(i -> register("svc-%02d".formatted(i), "i"));
+        open(registry);
+        browser.find("#on").click();
+        awaitTexts("#services h2", "svc-25");
+
+        registry.deregister("svc-25", "i");
+
+        eventually(() -> assertThat(browser.texts("#services h2")).hasSize(25));
+        assertThat(browser.texts("#pages, #miss")).isEmpty();
     }
 }
