@@ -53,24 +53,38 @@ final class ZookeeperServer implements RegistryServer, BeforeAllCallback, AfterE
     private final int electionPort = ServerProcess.freePort();
     private int dataDirNumber;
 
-    private ZookeeperServer(int number, String... settings) {
+    private ZookeeperServer(int number, List<String> jvmOptions, String... settings) {
         this.number = number;
         this.settings = List.of(settings);
+        jvmOptions.forEach(process::with);
         process.with("org.apache.zookeeper.server.quorum.QuorumPeerMain", process.folder() + "/zoo.cfg");
     }
 
     /** Starts a single server with additional configuration lines. */
     static ZookeeperServer start(String... settings) {
-        ZookeeperServer server = new ZookeeperServer(1, settings);
+        return start(List.of(), settings);
+    }
+
+    private static ZookeeperServer start(List<String> jvmOptions, String... settings) {
+        ZookeeperServer server = new ZookeeperServer(1, jvmOptions, settings);
         server.configure(List.of());
         server.restart();
         return server;
     }
 
+    /** Starts a single server that requires a SASL login with a password from the JAAS file {@code logins}. */
+    static ZookeeperServer startWithSasl(Path logins) {
+        return start(
+                List.of("-Djava.security.auth.login.config=" + logins),
+                "fips-mode=false",
+                "authProvider.1=org.apache.zookeeper.server.auth.SASLAuthenticationProvider",
+                "sessionRequireClientSASLAuth=true");
+    }
+
     /** Starts an ensemble of three servers with additional configuration lines. */
     static List<ZookeeperServer> cluster(String... settings) {
         List<ZookeeperServer> servers = IntStream.rangeClosed(1, 3)
-                .mapToObj(number -> new ZookeeperServer(number, settings))
+                .mapToObj(number -> new ZookeeperServer(number, List.of(), settings))
                 .toList();
         servers.forEach(server -> server.configure(servers));
         servers.forEach(server -> server.process.launch());
