@@ -98,10 +98,7 @@ record JavaExamples(String header, String members) {
 
         private static String name(String code) {
             Matcher name = TYPE.matcher(code);
-            if (!name.find()) {
-                throw new IllegalArgumentException("No class in the example: " + code);
-            }
-            return name.group(1);
+            return name.find() ? name.group(1) : "CompactSource";
         }
     }
 }

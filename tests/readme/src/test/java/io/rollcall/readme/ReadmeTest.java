@@ -20,6 +20,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -35,6 +36,9 @@ class ReadmeTest {
     private static final Duration STARTUP_TIMEOUT = Duration.ofMinutes(2);
     private static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
     private static final Path SPRING_APPLICATION = ROOT.resolve("tests/spring-apps/boot-4.1/target/app.jar");
+    /** A word that identifies each program's code block. */
+    private static final Map<String, String> PROGRAM_MARKERS =
+            Map.of("UserService.java", "HttpServer", "Canary.java", "weight\\(300\\)");
 
     @TempDir
     private Path folder;
@@ -182,7 +186,7 @@ class ReadmeTest {
 
     /** Saves a program from the README, and runs the README's command for it in the repository root. */
     private ChildProcess run(String program, int registryPort) throws IOException {
-        return run(program, findCodeBlock("java", "class " + program.replace(".java", " ")), registryPort);
+        return run(program, findCodeBlock("java", PROGRAM_MARKERS.get(program)), registryPort);
     }
 
     private ChildProcess run(String program, String source, int registryPort) throws IOException {
