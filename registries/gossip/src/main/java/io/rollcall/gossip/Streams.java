@@ -53,19 +53,20 @@ record Streams(Keyring keys) {
     }
 
     private static byte[] encode(Message message) {
-        if (message instanceof PushPull state) {
-            return encode(state);
-        } else if (message instanceof User user) {
-            byte[] content = user.content();
-            byte[] header = Struct.message(Messages.USER)
-                    .with("UserMsgLen", content.length)
-                    .encode();
-            return ByteBuffer.allocate(header.length + content.length)
-                    .put(header)
-                    .put(content)
-                    .array();
-        }
-        return ((PacketMessage) message).encode();
+        return switch (message) {
+            case PushPull state -> encode(state);
+            case User(byte[] content) -> {
+                byte[] header = Struct.message(Messages.USER)
+                        .with("UserMsgLen", content.length)
+                        .encode();
+                yield ByteBuffer.allocate(header.length + content.length)
+                        .put(header)
+                        .put(content)
+                        .array();
+            }
+            case PacketMessage packet -> packet.encode();
+            case ErrorResponse _ -> throw new IllegalArgumentException("only other implementations send errors");
+        };
     }
 
     private static byte[] encode(PushPull state) {

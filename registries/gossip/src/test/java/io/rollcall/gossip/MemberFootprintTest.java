@@ -1,6 +1,5 @@
 package io.rollcall.gossip;
 
-import static io.rollcall.testing.process.GarbageCollection.collectGarbage;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -70,7 +69,7 @@ class MemberFootprintTest {
     }
 
     private static long heap() {
-        collectGarbage();
+        System.gc();
         return ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed();
     }
 
@@ -84,6 +83,7 @@ class MemberFootprintTest {
         String port = Integer.toString(ServerProcess.freePort());
         try (ChildProcess process = ChildProcess.start(Measurement.class, List.of("-XX:MarkSweepDeadRatio=0"), port)) {
             assertThat(process.awaitExit()).as("%s", process.lines()).isZero();
+            assertThat(process.lines()).as("warnings of the JDK").noneMatch(line -> line.startsWith("WARNING:"));
         }
     }
 
