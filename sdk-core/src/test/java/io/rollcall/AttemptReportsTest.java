@@ -1,6 +1,5 @@
 package io.rollcall;
 
-import static io.rollcall.testing.process.GarbageCollection.collectGarbage;
 import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -194,7 +193,7 @@ class AttemptReportsTest {
         attempt.detectLeakOf(new Object());
 
         await().until(() -> {
-            collectGarbage();
+            System.gc();
             rollcall.service("orders").call(GET, other -> respond(other, 404, Map.of()));
             return outcomes.contains(Outcome.SUCCESS);
         });

@@ -7,8 +7,6 @@ import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.BiFunction;
 
 /** Creates threads that never keep the JVM alive, and executors whose idle threads exit. */
 public final class DaemonThreads {
@@ -16,16 +14,12 @@ public final class DaemonThreads {
 
     /** Returns a factory whose threads inherit from the thread that needs them, as the threads of OkHttp do. */
     public static ThreadFactory newFactory(String prefix) {
-        return newFactory(prefix, Thread::new);
+        return newBuilder(prefix).factory();
     }
 
-    private static ThreadFactory newFactory(String prefix, BiFunction<Runnable, String, Thread> constructor) {
-        AtomicInteger count = new AtomicInteger();
-        return task -> {
-            Thread thread = constructor.apply(task, prefix + "-" + count.incrementAndGet());
-            thread.setDaemon(true);
-            return thread;
-        };
+    /** Heartbeats, timers and watches need platform threads. A busy application can occupy all virtual carriers. */
+    private static Thread.Builder newBuilder(String prefix) {
+        return Thread.ofPlatform().daemon().name(prefix + "-", 1);
     }
 
     /**
@@ -34,15 +28,17 @@ public final class DaemonThreads {
      */
     public static ThreadFactory newIsolatedFactory(String prefix) {
         ClassLoader loader = Thread.currentThread().getContextClassLoader();
-        return newFactory(prefix, (task, name) -> {
-            Thread thread = new Thread(null, task, name, 0, /* inheritThreadLocals= */ false);
+        ThreadFactory factory =
+                newBuilder(prefix).inheritInheritableThreadLocals(false).factory();
+        return task -> {
+            Thread thread = factory.newThread(task);
             thread.setContextClassLoader(loader);
             return thread;
-        });
+        };
     }
 
     public static void start(String prefix, Runnable task) {
-        newFactory(prefix).newThread(task).start();
+        newBuilder(prefix).start(task);
     }
 
     public static ScheduledExecutorService newTimer(String prefix) {

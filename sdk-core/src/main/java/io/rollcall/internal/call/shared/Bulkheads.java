@@ -10,7 +10,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
+import java.util.SequencedSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.ToIntFunction;
 import java.util.stream.Stream;
@@ -58,7 +58,7 @@ public final class Bulkheads {
     private final Map<String, Compartment> compartments = new HashMap<>();
 
     /** The services whose next call is waiting for a platform thread, in first-come, first-served order. */
-    private final Set<Compartment> waitingForThread = new LinkedHashSet<>();
+    private final SequencedSet<Compartment> waitingForThread = new LinkedHashSet<>();
 
     private int platformThreads;
 
@@ -192,7 +192,7 @@ public final class Bulkheads {
     /** The running and waiting calls of one service. */
     private final class Compartment {
         private final String key;
-        private final Set<Ticket> queue = new LinkedHashSet<>();
+        private final SequencedSet<Ticket> queue = new LinkedHashSet<>();
         private int runningCalls;
         private long queueMovedNanos;
 
@@ -231,24 +231,19 @@ public final class Bulkheads {
         }
 
         void startQueued(List<Ticket> startedTickets) {
-            while (!queue.isEmpty() && hasRoomFor(peekQueue())) {
-                Ticket ticket = peekQueue();
-                queue.remove(ticket);
+            while (!queue.isEmpty() && hasRoomFor(queue.getFirst())) {
+                Ticket ticket = queue.removeFirst();
                 start(ticket);
                 startedTickets.add(ticket);
                 queueMovedNanos = time.nanoTime();
                 // Move this service to the end of the waiting list, so that another service gets the next free thread.
                 waitingForThread.remove(this);
             }
-            if (!queue.isEmpty() && runningCalls < peekQueue().limit) {
+            if (!queue.isEmpty() && runningCalls < queue.getFirst().limit) {
                 waitingForThread.add(this);
             } else {
                 waitingForThread.remove(this);
             }
-        }
-
-        private Ticket peekQueue() {
-            return queue.iterator().next();
         }
     }
 

@@ -1,6 +1,5 @@
 package io.rollcall.internal.okhttp.attempt;
 
-import static io.rollcall.testing.process.GarbageCollection.collectGarbage;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -179,7 +178,7 @@ class InFlightTest {
         assertThat(users.inFlight()).isEqualTo(2);
 
         await().until(() -> {
-            collectGarbage();
+            System.gc();
             users.fetchBody(TestedService.request().build());
             return users.inFlight() == 1;
         });

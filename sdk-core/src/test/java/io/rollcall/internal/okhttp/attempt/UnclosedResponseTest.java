@@ -1,6 +1,5 @@
 package io.rollcall.internal.okhttp.attempt;
 
-import static io.rollcall.testing.process.GarbageCollection.collectGarbage;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rollcall.internal.okhttp.TestedService;
@@ -42,7 +41,7 @@ class UnclosedResponseTest {
             for (int leaks = 0; leaks < 10; leaks++) {
                 Response ignored = users.call(REQUEST);
             }
-            collectGarbage();
+            System.gc();
             for (int calls = 0; calls < 10; calls++) {
                 try (Response response = users.call(REQUEST)) {
                     assertThat(response.body().string()).isEqualTo("u-1");

@@ -52,6 +52,10 @@ final class Applications implements AutoCloseable {
     static final String TARGET_HEADER = "X-Target";
 
     final Libraries libraries = new Libraries();
+    private final HttpClient jdk = HttpClient.newBuilder()
+            .version(HttpClient.Version.HTTP_1_1)
+            .followRedirects(HttpClient.Redirect.NORMAL)
+            .build();
     private final ConfigurableApplicationContext caller;
     private final ConfigurableApplicationContext mvc;
     private final ConfigurableApplicationContext webFlux;
@@ -109,10 +113,6 @@ final class Applications implements AutoCloseable {
     private void addBuiltIn(Rollcall rollcall) {
         OkHttpClient okHttp = new OkHttpClient.Builder()
                 .addInterceptor(Sender.countingInterceptor())
-                .build();
-        HttpClient jdk = HttpClient.newBuilder()
-                .version(HttpClient.Version.HTTP_1_1)
-                .followRedirects(HttpClient.Redirect.NORMAL)
                 .build();
         for (boolean async : new boolean[] {false, true}) {
             add(
@@ -191,6 +191,7 @@ final class Applications implements AutoCloseable {
             app.getBean(ReactorResourceFactory.class).setShutdownQuietPeriod(Duration.ZERO);
             app.close();
         }
+        jdk.shutdownNow();
         libraries.close();
     }
 

@@ -83,6 +83,7 @@ final class Libraries implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
+        jdk.shutdownNow();
         LifeCycle.stop(jetty);
         apache.close();
         nettyPool.dispose();

@@ -233,7 +233,5 @@ final class StressRound implements AutoCloseable {
         timer.shutdownNow();
         callers.shutdownNow();
         apps.close();
-        // On JDK 17, the JDK's client cannot be closed. A connection that it still holds keeps this round reachable.
-        calls.clear();
     }
 }
