@@ -288,7 +288,11 @@ class MvcRoutes implements RouteTable {
         return route(path).route(path(path), http()).filter(filter).build();
     }
 
-    /** Uses the JDK's client, except for a Host header, which only a setting for the whole JVM would let it send. */
+    /**
+     * Uses the JDK's client, with two exceptions. Only a setting for the whole JVM would let that client send a Host
+     * header. With either balancer, that client also fails a few of the requests with an empty streamed body, such as a
+     * GET behind {@link HandwrittenWrapper}. The cause is a race in the JDK.
+     */
     @Bean
     @Primary
     ClientHttpRequestFactory clientOfCase() {
@@ -308,12 +312,16 @@ class MvcRoutes implements RouteTable {
                 new BufferingClientHttpRequestFactory(defaultClient),
                 "HostHeader",
                 apacheClient);
-        return (url, method) -> clientsByKeyword.keySet().stream()
-                .filter(url.toString()::contains)
-                .findAny()
-                .map(clientsByKeyword::get)
-                .orElse(defaultClient)
-                .createRequest(url, method);
+        return (url, method) -> {
+            boolean streamsEmptyBody =
+                    method == HttpMethod.GET && url.toString().contains(Gateway.toCaseName(HANDWRITTEN_WRAPPER));
+            return clientsByKeyword.keySet().stream()
+                    .filter(url.toString()::contains)
+                    .findAny()
+                    .map(clientsByKeyword::get)
+                    .orElse(streamsEmptyBody ? apacheClient : defaultClient)
+                    .createRequest(url, method);
+        };
     }
 
     @RequestMapping("/controller")
