@@ -42,6 +42,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.ssl.SslAutoConfiguration;
 import org.springframework.boot.ssl.SslBundle;
@@ -299,6 +300,23 @@ class ConnectionSettingsTest {
                         assertThat(users.requests()).isEqualTo(2);
                     });
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"rollcall.tls.trust=missing.pem", "rollcall.tls.bundle=broken"})
+    void needsNoCertificateUnlessSomeRegistryHasConnection(String property) {
+        ApplicationContextRunner trainingRun = appWithRegistry.withPropertyValues(
+                property,
+                "spring.ssl.bundle.pem.broken.truststore.certificate=/no/such.pem",
+                "rollcall.registry=static:;");
+
+        trainingRun.run(context -> assertThat(context).hasNotFailed());
+        trainingRun
+                .withPropertyValues("rollcall.also-discover-from=https://127.0.0.1:1")
+                .run(context -> assertThat(context).getFailure().hasStackTraceContaining("rollcall.tls"));
+        trainingRun
+                .withBean(RollcallBuilderCustomizer.class, () -> builder -> builder.registry("https://127.0.0.1:1"))
+                .run(context -> assertThat(context).getFailure().hasStackTraceContaining("rollcall.tls"));
     }
 
     @ParameterizedTest

@@ -47,18 +47,19 @@ record RegistryConfigurer(
             // The details also override the customizers, so that a test never registers in the real registry.
             ConnectionConfigurer.apply(connection, builder);
         } else {
-            applyProperties(builder);
-            customizers.accept(builder);
-            applyDefaultRegistry(builder);
+            applyProperties(builder, () -> {
+                customizers.accept(builder);
+                applyDefaultRegistry(builder);
+            });
             completeMigration(builder);
         }
     }
 
-    private void applyProperties(RollcallBuilder builder) {
+    private void applyProperties(RollcallBuilder builder, Runnable laterSettings) {
         if (!isDevRegistryForced()) {
             OldSettingsPropertySource.check(environment, properties.migration().ignore());
         }
-        ConnectionConfigurer.apply(properties, environment, bundles.getIfUnique(), builder);
+        ConnectionConfigurer.apply(properties, environment, bundles.getIfUnique(), builder, laterSettings);
     }
 
     private void applyDefaultRegistry(RollcallBuilder builder) {
