@@ -10,7 +10,12 @@ final class ConsulErrors {
 
     /** Returns whether a response rejects the ACL token as unknown or unauthorized. */
     static boolean isTokenRejected(int status, String body) {
-        return status == 401 || status == 403 || body.contains("Permission denied") || body.contains("ACL not found");
+        return status == 401 || status == 403 || isAclDenial(body);
+    }
+
+    /** Returns whether {@code text} contains a denial of Consul itself, as opposed to one of a proxy. */
+    static boolean isAclDenial(String text) {
+        return text.contains("Permission denied") || text.contains("ACL not found");
     }
 
     /** Returns whether a response reports that the TTL check of an instance does not exist. */

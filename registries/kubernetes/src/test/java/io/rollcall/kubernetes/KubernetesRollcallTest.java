@@ -11,9 +11,12 @@ import io.rollcall.testing.Fleet;
 import io.rollcall.testing.HttpInstance;
 import io.rollcall.testing.LongTimeouts;
 import io.rollcall.testing.TwoEndpoints;
+import java.io.IOException;
+import java.net.HttpURLConnection;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.IntConsumer;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
@@ -94,6 +97,34 @@ class KubernetesRollcallTest {
             });
             assertThat(fleet.failedCalls()).isZero();
         }
+    }
+
+    @Test
+    void onlyCallerIsUnreadyUntilItHasItsRole() {
+        server.reject("shop", 403);
+        try (TcpProxy network = network();
+                Rollcall caller =
+                        clientBuilder(network).prefetch("orders").probes(0).build();
+                Rollcall provider = clientBuilder(network).probes(0).build()) {
+            assertThat(readinessOf(provider)).isEqualTo(200);
+            for (int probe = 0; probe < 5; probe++) {
+                assertThat(readinessOf(caller)).isEqualTo(503);
+            }
+
+            server.reject("shop", 0);
+            await().until(() -> readinessOf(caller) == 200);
+
+            server.reject("shop", 403);
+            assertThat(readinessOf(caller)).isEqualTo(200);
+        }
+    }
+
+    /** Retries a request that gets no response, because the probe server aborts a slow exchange. */
+    private static int readinessOf(Rollcall rollcall) {
+        int port = Objects.requireNonNull(rollcall.probeAddress()).getPort();
+        URI probe = URI.create("http://127.0.0.1:" + port + "/healthz/ready");
+        return await().ignoreExceptionsInstanceOf(IOException.class)
+                .until(() -> ((HttpURLConnection) probe.toURL().openConnection()).getResponseCode(), Objects::nonNull);
     }
 
     @Test

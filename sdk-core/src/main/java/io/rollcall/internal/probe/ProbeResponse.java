@@ -1,6 +1,7 @@
 package io.rollcall.internal.probe;
 
 import io.rollcall.internal.health.Health;
+import io.rollcall.internal.lease.LockOut;
 import io.rollcall.internal.lease.ManagedRegistration;
 import io.rollcall.internal.lease.ProcessRegistrations;
 import io.rollcall.model.InstanceStatus;
@@ -28,9 +29,12 @@ record ProbeResponse(int status, ObjectNode json) {
     /**
      * Returns a 200 response if the process is ready for traffic, or a 503 response with the reason if it is not ready.
      */
-    static ProbeResponse readiness(ProcessRegistrations process) {
+    static ProbeResponse readiness(ProcessRegistrations process, LockOut lockOut) {
         ProbeResponse response =
                 process.supportsRegistration() ? readiness(process.registrations()) : readiness(process.health());
+        if (response.status == OK && lockOut.isActive()) {
+            return readiness(Health.of(InstanceStatus.STARTING, "no registry has granted this process access yet"));
+        }
         return response.status == OK && process.isHidden()
                 ? readiness(Health.of(InstanceStatus.STARTING, "the registry's cache still hides this process"))
                 : response;

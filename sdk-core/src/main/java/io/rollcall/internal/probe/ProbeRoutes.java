@@ -2,6 +2,7 @@ package io.rollcall.internal.probe;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpHandler;
+import io.rollcall.internal.lease.LockOut;
 import io.rollcall.internal.lease.ProcessRegistrations;
 import java.io.IOException;
 import java.util.concurrent.Executor;
@@ -13,7 +14,8 @@ import org.slf4j.LoggerFactory;
  *
  * @param executor sends the delayed responses to drain requests
  */
-record ProbeRoutes(ProcessRegistrations process, SchedulerLiveness liveness, Executor executor) implements HttpHandler {
+record ProbeRoutes(ProcessRegistrations process, LockOut lockOut, SchedulerLiveness liveness, Executor executor)
+        implements HttpHandler {
     private static final Logger LOG = LoggerFactory.getLogger(ProbeRoutes.class);
     private static final int MAX_BODY_BYTES = 1_024;
 
@@ -25,7 +27,7 @@ record ProbeRoutes(ProcessRegistrations process, SchedulerLiveness liveness, Exe
         }
         switch (exchange.getRequestURI().getPath()) {
             case "/healthz/live" -> handleRead(exchange, livenessResponse());
-            case "/healthz/ready" -> handleRead(exchange, ProbeResponse.readiness(process));
+            case "/healthz/ready" -> handleRead(exchange, ProbeResponse.readiness(process, lockOut));
             case "/drain" -> handleDrain(exchange);
             default ->
                 send(exchange, ProbeResponse.error(404, "path (expected: /healthz/live, /healthz/ready or /drain)"));

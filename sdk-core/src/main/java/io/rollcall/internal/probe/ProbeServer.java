@@ -1,6 +1,7 @@
 package io.rollcall.internal.probe;
 
 import com.sun.net.httpserver.HttpServer;
+import io.rollcall.internal.lease.LockOut;
 import io.rollcall.internal.lease.ProcessRegistrations;
 import io.rollcall.registry.SharedThreads;
 import io.rollcall.registry.internal.concurrent.JobExecutor;
@@ -37,7 +38,11 @@ public final class ProbeServer implements AutoCloseable {
      * @throws UncheckedIOException if the address cannot be bound
      */
     public ProbeServer(
-            InetSocketAddress address, ProcessRegistrations process, SharedThreads sharedThreads, TimeSource time) {
+            InetSocketAddress address,
+            ProcessRegistrations process,
+            LockOut lockOut,
+            SharedThreads sharedThreads,
+            TimeSource time) {
         try {
             this.server = HttpServer.create(address, BACKLOG);
         } catch (IOException e) {
@@ -50,7 +55,7 @@ public final class ProbeServer implements AutoCloseable {
         this.liveness = new SchedulerLiveness(sharedThreads.timer(), time);
         this.executor = new JobExecutor(sharedThreads.pool(), "probe-server", THREADS);
         server.setExecutor(this::submitExchange);
-        server.createContext("/", new ProbeRoutes(process, liveness, executor));
+        server.createContext("/", new ProbeRoutes(process, lockOut, liveness, executor));
         startServer();
     }
 

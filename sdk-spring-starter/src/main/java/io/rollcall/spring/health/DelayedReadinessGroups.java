@@ -17,9 +17,9 @@ import org.springframework.boot.health.actuate.endpoint.StatusAggregator;
 import org.springframework.boot.health.contributor.Status;
 
 /**
- * Makes the group {@code readiness} OUT_OF_SERVICE while the registry's cache hides the application from its callers. A
- * health indicator or a readiness state would also affect {@code /actuator/health}, which many teams probe for
- * liveness. This class is thread-safe.
+ * Makes the group {@code readiness} OUT_OF_SERVICE while the registry denies a new application all access, or its cache
+ * hides the application from its callers. A health indicator or a readiness state would also affect
+ * {@code /actuator/health}, which many teams probe for liveness. This class is thread-safe.
  */
 class DelayedReadinessGroups implements HealthEndpointGroups, AdditionalPathsMapper {
     private static final String READINESS = "readiness";

@@ -7,8 +7,8 @@ import io.rollcall.spring.autoconfigure.RollcallRegistrationAutoConfiguration;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.actuate.endpoint.web.AdditionalPathsMapper;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandidate;
 import org.springframework.boot.health.actuate.endpoint.HealthEndpointGroupsPostProcessor;
 import org.springframework.context.annotation.Bean;
 
@@ -20,16 +20,18 @@ import org.springframework.context.annotation.Bean;
             "org.springframework.boot.actuate.autoconfigure.availability.AvailabilityProbesAutoConfiguration"
         })
 @ConditionalOnClass({HealthEndpointGroupsPostProcessor.class, AdditionalPathsMapper.class})
-@ConditionalOnBean(RollcallRegistration.class)
+@ConditionalOnSingleCandidate(Rollcall.class)
 final class RollcallReadinessAutoConfiguration {
 
-    /** Asks only once the application has registered, because an earlier answer would end the wait. */
+    /** Asks about the cache only once the application has registered, because an earlier answer would end the wait. */
     @Bean
     HealthEndpointGroupsPostProcessor rollcallReadinessGroup(
             ObjectProvider<RollcallRegistration> registration, ObjectProvider<Rollcall> rollcall) {
         return groups -> new DelayedReadinessGroups(
                 groups,
-                () -> registration.stream().anyMatch(bean -> bean.current().isPresent())
-                        && InternalRollcall.isHidden(rollcall.getObject()));
+                () -> InternalRollcall.isLockedOut(rollcall.getObject())
+                        || (registration.stream()
+                                        .anyMatch(bean -> bean.current().isPresent())
+                                && InternalRollcall.isHidden(rollcall.getObject())));
     }
 }

@@ -95,6 +95,35 @@ class DeploymentHealthTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "http, rollcall.token",
+        "consul, rollcall.token",
+        "eureka, rollcall.password",
+        "nacos, rollcall.password"
+    })
+    void onlyReadinessGroupWaitsForValidCredentials(String scheme, String property) throws IOException {
+        try (MockRegistry registry = MockRegistry.builder().token("right").start();
+                var app = TestApplication.start(
+                        "orders",
+                        URI.create(scheme + "://127.0.0.1:" + registry.port()),
+                        "management.endpoint.health.probes.enabled=true",
+                        property.endsWith("password") ? "rollcall.username=shop" : "unused=",
+                        property + "=wrong")) {
+            await().until(() -> registrationOf(app).lastError() != null);
+
+            for (int probe = 0; probe < 30; probe++) {
+                assertThat(requestHealth(app, "/readiness")).isEqualTo(503);
+            }
+            assertThat(requestHealth(app, "/liveness")).isEqualTo(200);
+
+            app.getEnvironment()
+                    .getPropertySources()
+                    .addFirst(new MapPropertySource("rotated", Map.of(property, "right")));
+            await().until(() -> requestHealth(app, "/readiness") == 200);
+        }
+    }
+
     private static void forward(HttpExchange exchange, URI target) throws IOException {
         byte[] body = exchange.getRequestBody().readAllBytes();
         boolean hasBody = exchange.getRequestMethod().matches("POST|PUT");
