@@ -16,18 +16,25 @@ import org.jspecify.annotations.Nullable;
  * @param namespace the namespace, or null to use the namespace of this process
  * @param selector an additional label selector for the slices in the syntax of {@code kubectl -l}, or null
  * @param port the name or number of the port to call, or null to choose the port automatically
+ * @param prefersHttps whether the automatic choice takes the port {@code https} before the port {@code http}
  */
 record KubernetesUrl(
         RegistryUrl url,
         @Nullable String context,
         @Nullable String namespace,
         @Nullable String selector,
-        @Nullable String port) {
+        @Nullable String port,
+        boolean prefersHttps) {
     /**
      * The URL syntax. The default port is 8001 ({@code kubectl proxy}) without TLS, and 6443 (the API server) with TLS.
      */
     static final RegistryUrl.Form FORM = new RegistryUrl.Form(
-            "Kubernetes", "kubernetes", 8001, 6443, Set.of("context", "namespace", "port", "selector"), false);
+            "Kubernetes",
+            "kubernetes",
+            8001,
+            6443,
+            Set.of("context", "namespace", "port", "prefer-https", "selector"),
+            false);
 
     /** Matches valid namespace and service names (RFC 1123). */
     static final Pattern NAME = Pattern.compile("[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?");
@@ -44,7 +51,8 @@ record KubernetesUrl(
                 url.parameter("context"),
                 url.parameter("namespace", NAME.pattern(), "1 to 63 of a-z 0-9 -"),
                 url.parameter("selector"),
-                url.parameter("port"));
+                url.parameter("port"),
+                "true".equals(url.parameter("prefer-https", "true|false", "true or false")));
     }
 
     /** Returns the URL of the API server, or null if the server comes from the pod environment or the kubeconfig. */

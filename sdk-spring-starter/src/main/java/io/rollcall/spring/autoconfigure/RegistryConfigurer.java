@@ -7,6 +7,7 @@ import io.rollcall.spring.RollcallProperties;
 import io.rollcall.spring.internal.config.ConnectionConfigurer;
 import io.rollcall.spring.internal.dev.DevRegistry;
 import io.rollcall.spring.internal.migration.OldClientDefaults;
+import io.rollcall.spring.internal.migration.OldSettings;
 import io.rollcall.spring.internal.migration.OldSettingsPropertySource;
 import io.rollcall.spring.internal.migration.UntranslatedClient;
 import java.net.InetAddress;
@@ -59,7 +60,13 @@ record RegistryConfigurer(
         if (!isDevRegistryForced()) {
             OldSettingsPropertySource.check(environment, properties.migration().ignore());
         }
-        ConnectionConfigurer.apply(properties, environment, bundles.getIfUnique(), builder, laterSettings);
+        ConnectionConfigurer.apply(
+                properties,
+                environment,
+                bundles.getIfUnique(),
+                url -> UntranslatedClient.completeUrl(OldSettings.of(environment), url),
+                builder,
+                laterSettings);
     }
 
     private void applyDefaultRegistry(RollcallBuilder builder) {

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.springframework.boot.cloud.CloudPlatform;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.io.ClassPathResource;
@@ -114,6 +115,23 @@ final class OldKubernetesClient extends UntranslatedClient {
                     use-endpoint-slices wait-cache-ready
                 spring.cloud.kubernetes.loadbalancer: cluster-domain
                 """);
+    }
+
+    /**
+     * The old client took the port {@code https} before {@code http}. Keys for ConfigMaps, Secrets or leader election
+     * do not show that the application used that client, and it may not trust the certificates at that port.
+     */
+    @Override
+    String addParameters(OldSettings settings, String url) {
+        boolean usedHttps = Stream.of("discovery", "loadbalancer", "client")
+                        .anyMatch(key -> settings.isSet(PREFIX + key))
+                && settings.getBoolean(DISCOVERY + "enabled", true)
+                && settings.getString(DISCOVERY + "primary-port-name", "https").equalsIgnoreCase("https");
+        if (!usedHttps || hasParameter(url, "prefer-https")) {
+            return url;
+        }
+        // The parameter comes first, because Spring may have cut this URL at a comma in its selector.
+        return url.contains("?") ? url.replaceFirst("\\?", "?prefer-https=true&") : url + "?prefer-https=true";
     }
 
     @Override

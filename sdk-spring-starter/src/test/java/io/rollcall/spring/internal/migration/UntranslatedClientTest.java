@@ -42,6 +42,24 @@ class UntranslatedClientTest {
         report(url, settings).check(List.of("spring.cloud.kubernetes.discovery"));
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            kubernetes:                    | discovery.enabled=true           | kubernetes:?prefer-https=true
+            kubernetes:?selector=a         | loadbalancer.mode=pod            | kubernetes:?prefer-https=true&selector=a
+            kubernetes:?prefer-https=false | discovery.enabled=true           | kubernetes:?prefer-https=false
+            kubernetes:                    | discovery.enabled=false          | kubernetes:
+            kubernetes:                    | discovery.primary-port-name=http | kubernetes:
+            kubernetes:                    | config.name=orders               | kubernetes:
+            consul://a                     | discovery.enabled=true           | consul://a
+            """)
+    void prefersHttpsOnlyIfOldClientDid(String url, String setting, String expectedUrl) {
+        MockEnvironment environment = new MockEnvironment();
+        TestPropertyValues.of("spring.cloud.kubernetes." + setting).applyTo(environment);
+
+        assertThat(UntranslatedClient.completeUrl(OldSettings.of(environment), url))
+                .isEqualTo(expectedUrl);
+    }
+
     @Test
     void checksAdditionalRegistryThatIsSetInCode() {
         new ApplicationContextRunner()
