@@ -1,6 +1,7 @@
 package io.rollcall.spring.internal.startup;
 
 import io.rollcall.spring.RollcallProperties;
+import io.rollcall.spring.internal.call.AbortableFactories;
 import io.rollcall.spring.internal.migration.InetUtilsSettings;
 import io.rollcall.spring.internal.migration.OldClient;
 import io.rollcall.spring.internal.migration.PropertyTranslation;
@@ -35,6 +36,9 @@ final class RollcallRuntimeHints implements RuntimeHintsRegistrar {
                 hints.proxies().registerJdkProxy(TypeReference.of(type));
                 hints.reflection().registerType(TypeReference.of(type), MemberCategory.INVOKE_PUBLIC_METHODS);
             }
+        }
+        if (ClassUtils.isPresent("org.springframework.web.client.RestClient", classLoader)) {
+            AbortableFactories.registerHints(hints.reflection());
         }
         for (OldClient client : PropertyTranslation.CLIENTS) {
             hints.reflection()

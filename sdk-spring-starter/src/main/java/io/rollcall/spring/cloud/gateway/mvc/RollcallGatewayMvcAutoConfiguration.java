@@ -1,6 +1,7 @@
 package io.rollcall.spring.cloud.gateway.mvc;
 
 import io.rollcall.spring.cloud.loadbalancer.RollcallLoadBalancerAutoConfiguration;
+import io.rollcall.spring.internal.call.AbortableFactories;
 import io.rollcall.spring.internal.call.BalancedServices;
 import jakarta.servlet.DispatcherType;
 import org.springframework.beans.factory.ObjectProvider;
@@ -9,10 +10,12 @@ import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnWebApplication;
+import org.springframework.boot.http.client.HttpComponentsClientHttpRequestFactoryBuilder;
 import org.springframework.boot.web.servlet.FilterRegistrationBean;
 import org.springframework.cloud.gateway.server.mvc.GatewayServerMvcAutoConfiguration;
 import org.springframework.cloud.gateway.server.mvc.handler.ProxyExchange;
 import org.springframework.context.annotation.Bean;
+import org.springframework.http.client.ClientHttpRequestFactory;
 import org.springframework.web.servlet.HandlerExceptionResolver;
 
 /**
@@ -41,6 +44,22 @@ final class RollcallGatewayMvcAutoConfiguration {
             @Override
             public Object postProcessAfterInitialization(Object bean, String name) {
                 return bean instanceof ProxyExchange exchange ? new RollcallProxyExchange(exchange) : bean;
+            }
+        };
+    }
+
+    /** A ProxyExchange hides its request factory, so every factory that it may get is prepared for timeouts. */
+    @Bean
+    static BeanPostProcessor rollcallRequestFactoryPostProcessor() {
+        return new BeanPostProcessor() {
+            @Override
+            public Object postProcessAfterInitialization(Object bean, String name) {
+                if (bean instanceof ClientHttpRequestFactory factory) {
+                    AbortableFactories.prepare(factory);
+                }
+                return bean instanceof HttpComponentsClientHttpRequestFactoryBuilder builder
+                        ? builder.withCustomizer(AbortableFactories::prepare)
+                        : bean;
             }
         };
     }

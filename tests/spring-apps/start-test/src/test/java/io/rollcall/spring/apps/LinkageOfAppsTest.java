@@ -31,7 +31,7 @@ class LinkageOfAppsTest {
                 "boot-4.1-new-okhttp",
                 "boot-4.2-cloud"
             })
-    void everythingThatRollcallUsesExists(String module, @TempDir Path folder) throws IOException {
+    void everythingThatRollcallUsesExists(String module, @TempDir Path folder) throws Exception {
         List<Path> jars = unpack(AppProcess.jar(module), folder);
         List<URL> urls = new ArrayList<>();
         for (Path jar : jars) {
@@ -60,8 +60,22 @@ class LinkageOfAppsTest {
                 assertThat(List.of("JdkClientHttpRequest", "ReactorClientHttpRequest"))
                         .allMatch(name ->
                                 classPath.getResource("org/springframework/http/client/" + name + ".class") != null);
+                // AbortableFactories reads these private fields.
+                assertThat(findFieldType(classPath, "InterceptingClientHttpRequest", "requestFactory"))
+                        .isEqualTo("ClientHttpRequestFactory");
+                assertThat(findFieldType(classPath, "SimpleClientHttpRequest", "connection"))
+                        .isEqualTo("HttpURLConnection");
             }
         }
+    }
+
+    private static String findFieldType(ClassLoader classPath, String type, String field)
+            throws ReflectiveOperationException {
+        return classPath
+                .loadClass("org.springframework.http.client." + type)
+                .getDeclaredField(field)
+                .getType()
+                .getSimpleName();
     }
 
     private static List<Path> unpack(Path app, Path folder) throws IOException {

@@ -1,0 +1,251 @@
+package io.rollcall.spring.cloud.loadbalancer.clients;
+
+import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
+import static org.awaitility.Awaitility.await;
+
+import io.rollcall.DiscoveredService;
+import io.rollcall.Rollcall;
+import io.rollcall.http.ServiceCallException;
+import io.rollcall.loadbalancer.policy.ServicePolicy;
+import io.rollcall.mock.instance.RegistrationRequest;
+import io.rollcall.spring.testing.Fleet;
+import io.rollcall.testing.FrozenInstance;
+import io.rollcall.testing.HttpInstance;
+import java.net.http.HttpClient;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.http.client.ClientHttpRequestFactory;
+import org.springframework.http.client.HttpComponentsClientHttpRequestFactory;
+import org.springframework.http.client.JdkClientHttpRequestFactory;
+import org.springframework.http.client.SimpleClientHttpRequestFactory;
+import reactor.core.publisher.Mono;
+import reactor.netty.DisposableServer;
+import reactor.netty.http.HttpProtocol;
+import reactor.netty.http.server.HttpServer;
+
+/** Tests what only one of the HTTP libraries below Spring's blocking clients does. It also runs on Spring Boot 3.5. */
+@ExtendWith(BalancedApps.Resolver.class)
+class BlockingLibrariesTest {
+    private static final Duration TIMEOUT = Duration.ofSeconds(1);
+    private static final AtomicInteger SERVICE_COUNTER = new AtomicInteger();
+
+    private final BalancedApps apps;
+    private final String service = "users-library-" + SERVICE_COUNTER.incrementAndGet();
+
+    private final List<DisposableServer> servers = new ArrayList<>();
+
+    @AutoClose
+    private final FrozenInstance frozenInstance = new FrozenInstance();
+
+    @AutoClose
+    private final Fleet users;
+
+    BlockingLibrariesTest(BalancedApps apps) {
+        this.apps = apps;
+        this.users = Fleet.start(apps.registry(), service);
+    }
+
+    @AfterEach
+    void stopServers() {
+        servers.forEach(DisposableServer::dispose);
+    }
+
+    /** Fails if Spring renames the private field that holds a request's factory. */
+    @Test
+    void timeoutClosesConnectionOfApache() {
+        register(frozenInstance.port());
+        configure(1, ServicePolicy.builder().timeout(TIMEOUT));
+
+        assertTimesOut(restClient(new HttpComponentsClientHttpRequestFactory()));
+
+        await().until(() -> frozenInstance.waitingConnections() == 0);
+    }
+
+    @Test
+    void timeoutEndsPauseOfApacheBeforeItsOwnRetry() {
+        users.add("1.0.0", exchange -> {
+            exchange.getResponseHeaders().set("Retry-After", "170");
+            HttpInstance.sendResponse(exchange, 503, "later");
+        });
+        configure(1, ServicePolicy.builder().timeout(TIMEOUT));
+
+        assertTimesOut(restClient(new HttpComponentsClientHttpRequestFactory()));
+    }
+
+    @Test
+    void postIsStoredOnceWhenInstanceStopsAfterRedirectingApacheToItself() {
+        AtomicInteger orders = new AtomicInteger();
+        for (int i = 0; i < 2; i++) {
+            CompletableFuture<DisposableServer> server = new CompletableFuture<>();
+            server.complete(HttpServer.create()
+                    .host("127.0.0.1")
+                    .handle((request, response) -> request.receive().then(Mono.defer(() -> {
+                        orders.incrementAndGet();
+                        return Mono.<Void>create(
+                                        sink -> server.join().channel().close().addListener(_ -> sink.success()))
+                                .then(Mono.defer(() -> response.status(303)
+                                        .header("Location", "/receipt")
+                                        .keepAlive(false)
+                                        .send()));
+                    })))
+                    .bindNow());
+            register(server.join().port());
+            servers.add(server.join());
+        }
+        configure(2, ServicePolicy.builder());
+
+        Throwable thrown = catchThrowable(
+                () -> restClient(new HttpComponentsClientHttpRequestFactory()).post(service, "order"));
+
+        assertThat(orders).as("after %s", thrown).hasValue(1);
+    }
+
+    @Test
+    void timeoutStopsMvcGatewayOverApache() throws Exception {
+        register(frozenInstance.port());
+        try (ConfigurableApplicationContext gateway = WebMvcGateway.builder(
+                        apps.registry().uri())
+                .run(
+                        "--spring.http.clients.imperative.factory=http-components",
+                        "--spring.http.client.factory=http-components",
+                        "--rollcall.defaults.timeout=3s")) {
+            gateway.getBean(Rollcall.class).service(service).awaitInstances(1, AWAIT_TIMEOUT);
+            TestedClient visitor = ClientsApplication.client(ClientKind.GATEWAY_MVC, gateway);
+
+            assertThat(start(() -> assertThat(visitor.get(service).status()).isEqualTo(504)))
+                    .succeedsWithin(AWAIT_TIMEOUT);
+
+            await().until(() -> frozenInstance.waitingConnections() == 0);
+        }
+    }
+
+    /** Fails if Spring renames the private field that holds a request's connection. */
+    @Test
+    void timeoutClosesConnectionsOfHundredsOfRestTemplateCalls() {
+        register(frozenInstance.port());
+        configure(1, ServicePolicy.builder().timeout(TIMEOUT.multipliedBy(3)));
+        TestedClient client = restTemplate();
+
+        List<CompletableFuture<Void>> calls = Stream.generate(() -> start(() -> assertTimesOut(client)))
+                .limit(300)
+                .toList();
+
+        calls.forEach(CompletableFuture::join);
+        await().until(() -> frozenInstance.waitingConnections() == 0);
+    }
+
+    @Test
+    void restTemplateKeepsLimitOfForkJoinPool() {
+        register(frozenInstance.port());
+        configure(1, ServicePolicy.builder().timeout(AWAIT_TIMEOUT));
+        TestedClient client = restTemplate();
+
+        try (ExecutorService pool = new ForkJoinPool(2)) {
+            for (int i = 0; i < 6; i++) {
+                pool.execute(new FutureTask<>(() -> client.post(service, "order")));
+            }
+
+            await().during(Duration.ofMillis(300)).until(() -> frozenInstance.waitingConnections() == 2);
+            await().until(() -> {
+                frozenInstance.thaw();
+                return frozenInstance.arrivals().size() == 6;
+            });
+            frozenInstance.thaw();
+        }
+    }
+
+    @Test
+    void postMovesFromJdkConnectionWithoutFreeStream() throws Exception {
+        AtomicInteger openStreams = new AtomicInteger();
+        DisposableServer fullServer = HttpServer.create()
+                .host("127.0.0.1")
+                .protocol(HttpProtocol.H2C, HttpProtocol.HTTP11)
+                .http2Settings(settings -> settings.maxConcurrentStreams(1))
+                .route(routes -> routes.get("/users/1", (_, response) -> response.sendString(Mono.just("ok")))
+                        .post("/users", (_, _) -> Mono.<Void>never().doOnSubscribe(_ -> openStreams.incrementAndGet())))
+                .bindNow();
+        servers.add(fullServer);
+        register(fullServer.port());
+        configure(1, ServicePolicy.builder());
+        HttpClient jdkClient = HttpClient.newHttpClient();
+        TestedClient client = ClientsApplication.client(apps.rollcallRestClient()
+                .requestFactory(new JdkClientHttpRequestFactory(jdkClient))
+                .build());
+        client.get(service); // The connection changes to HTTP/2.
+        await().ignoreExceptions().until(() -> client.get(service).status() == 200);
+        start(() -> await().ignoreExceptions()
+                .until(() -> openStreams.get() > 0 || client.post(service, "slow order") != null));
+        await().until(() -> openStreams.get() == 1);
+        users.add("1.0.0");
+        configure(2, ServicePolicy.builder().strategy("round-robin"));
+
+        try {
+            assertThat(List.of(client.post(service, "order"), client.post(service, "order")))
+                    .extracting(Reply::status)
+                    .containsOnly(200);
+            assertThat(users.requests()).isEqualTo(2);
+        } finally {
+            jdkClient.shutdownNow();
+        }
+    }
+
+    private void assertTimesOut(TestedClient client) {
+        CompletableFuture<Throwable> thrown = new CompletableFuture<>();
+        start(() -> thrown.complete(catchThrowable(() -> client.post(service, "order"))));
+
+        assertThat(thrown).succeedsWithin(AWAIT_TIMEOUT).isNotNull();
+        assertThat(ServiceCallException.find(thrown.join()).map(ServiceCallException::reason))
+                .contains(ServiceCallException.Reason.TIMEOUT);
+    }
+
+    private static CompletableFuture<Void> start(Task task) {
+        CompletableFuture<Void> result = new CompletableFuture<>();
+        Thread.ofPlatform().daemon().start(() -> {
+            try {
+                task.run();
+                result.complete(null);
+            } catch (Throwable e) {
+                result.completeExceptionally(e);
+            }
+        });
+        return result;
+    }
+
+    private interface Task {
+        void run() throws Exception;
+    }
+
+    private TestedClient restClient(ClientHttpRequestFactory library) {
+        return ClientsApplication.client(
+                apps.restClient().clone().requestFactory(library).build());
+    }
+
+    private TestedClient restTemplate() {
+        return ClientsApplication.restTemplate(apps.restTemplate(new SimpleClientHttpRequestFactory()));
+    }
+
+    private void register(int port) {
+        apps.registry()
+                .register(RegistrationRequest.of(service, "127.0.0.1", port).build());
+    }
+
+    private void configure(int instances, ServicePolicy.Builder policy) {
+        DiscoveredService discoveredService = apps.rollcall(ClientKind.FEIGN).service(service);
+        discoveredService.awaitInstances(instances, AWAIT_TIMEOUT);
+        discoveredService.setPolicy(policy.build());
+    }
+}
