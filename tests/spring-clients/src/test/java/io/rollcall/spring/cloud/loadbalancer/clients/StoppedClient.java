@@ -30,8 +30,8 @@ record StoppedClient(String name, boolean stopsAtTimeout, ClientKind app, Functi
     static List<StoppedClient> all() {
         List<StoppedClient> clients = new ArrayList<>();
         for (ContractClient client : ContractClient.ALL) {
-            // What stops these calls is the test's own code.
-            if (!client.name().startsWith("`service.call")) {
+            // The test's own code would stop the first, and failed calls would open the second's shared breaker.
+            if (!client.name().matches("`service.call.*|.* with CircuitBreaker")) {
                 boolean stops = client.timeout() != ContractClient.Timeout.WAITS_FOR_RESPONSE;
                 clients.add(new StoppedClient(client.name(), stops, client.app(), client.client()));
             }
