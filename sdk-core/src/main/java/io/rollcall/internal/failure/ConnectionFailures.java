@@ -110,7 +110,7 @@ public final class ConnectionFailures {
                 || e instanceof SSLPeerUnverifiedException) {
             return AttemptFailure.NOT_SENT;
         }
-        AttemptFailure failure = classifyByName(e);
+        AttemptFailure failure = isFirstRequestWithoutFreeStream(e) ? AttemptFailure.REJECTED : classifyByName(e);
         if (failure != null) {
             return failure;
         }
@@ -127,6 +127,23 @@ public final class ConnectionFailures {
             return AttemptFailure.CANCELLED;
         }
         return e instanceof ProtocolException || isFromJettyResponseParser(e) ? AttemptFailure.PROTOCOL_ERROR : null;
+    }
+
+    /**
+     * Returns whether the JDK's client has sent nothing, because the server's limit of HTTP/2 streams was reached. The
+     * same exception also follows a redirect, when the server has processed the first request. Only the stack shows
+     * that the client was still starting the call.
+     */
+    private static boolean isFirstRequestWithoutFreeStream(Throwable e) {
+        return "too many concurrent streams".equals(e.getMessage())
+                && hasExchangeFrame(e, "lambda$responseAsync0$")
+                && !hasExchangeFrame(e, "lambda$responseAsyncImpl$");
+    }
+
+    private static boolean hasExchangeFrame(Throwable e, String methodPrefix) {
+        return Stream.of(e.getStackTrace())
+                .anyMatch(frame -> frame.getClassName().equals("jdk.internal.net.http.MultiExchange")
+                        && frame.getMethodName().startsWith(methodPrefix));
     }
 
     /** Jetty's server throws the parser's exceptions too, so this method also requires the client's wrapper. */

@@ -13,7 +13,10 @@ import io.rollcall.mock.instance.RegistrationRequest;
 import io.rollcall.spring.testing.Fleet;
 import io.rollcall.testing.FrozenInstance;
 import io.rollcall.testing.HttpInstance;
+import java.net.URI;
 import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,6 +25,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
@@ -48,6 +52,9 @@ class BlockingLibrariesTest {
 
     private final List<DisposableServer> servers = new ArrayList<>();
 
+    private final HttpClient jdkClient =
+            HttpClient.newBuilder().followRedirects(HttpClient.Redirect.NORMAL).build();
+
     @AutoClose
     private final FrozenInstance frozenInstance = new FrozenInstance();
 
@@ -61,6 +68,7 @@ class BlockingLibrariesTest {
 
     @AfterEach
     void stopServers() {
+        jdkClient.shutdownNow();
         servers.forEach(DisposableServer::dispose);
     }
 
@@ -170,37 +178,59 @@ class BlockingLibrariesTest {
 
     @Test
     void postMovesFromJdkConnectionWithoutFreeStream() throws Exception {
-        AtomicInteger openStreams = new AtomicInteger();
-        DisposableServer fullServer = HttpServer.create()
+        register(startFullServer().port());
+        users.add("1.0.0");
+        configure(2, ServicePolicy.builder().strategy("round-robin"));
+        TestedClient client = restClient(new JdkClientHttpRequestFactory(jdkClient));
+
+        assertThat(List.of(client.post(service, "order"), client.post(service, "order")))
+                .extracting(Reply::status)
+                .containsOnly(200);
+        assertThat(users.requests()).isEqualTo(2);
+    }
+
+    @Test
+    void postIsStoredOnceIfItsRedirectFindsNoFreeStream() {
+        String receiptUrl = "http://127.0.0.1:" + startFullServer().port() + "/ping";
+        for (int i = 0; i < 2; i++) {
+            users.add("1.0.0", exchange -> {
+                exchange.getResponseHeaders().set("Location", receiptUrl);
+                HttpInstance.sendResponse(exchange, 303, "stored");
+            });
+        }
+        configure(2, ServicePolicy.builder());
+
+        Throwable thrown = catchThrowable(
+                () -> restClient(new JdkClientHttpRequestFactory(jdkClient)).post(service, "order"));
+
+        assertThat(thrown).hasRootCauseMessage("too many concurrent streams");
+        assertThat(users.requests()).isOne();
+    }
+
+    /** Starts a server that allows one HTTP/2 stream, which a call of {@link #jdkClient} then occupies. */
+    private DisposableServer startFullServer() {
+        CompletableFuture<Void> occupied = new CompletableFuture<>();
+        DisposableServer server = HttpServer.create()
                 .host("127.0.0.1")
                 .protocol(HttpProtocol.H2C, HttpProtocol.HTTP11)
                 .http2Settings(settings -> settings.maxConcurrentStreams(1))
-                .route(routes -> routes.get("/users/1", (_, response) -> response.sendString(Mono.just("ok")))
-                        .post("/users", (_, _) -> Mono.<Void>never().doOnSubscribe(_ -> openStreams.incrementAndGet())))
+                .route(routes -> routes.get("/ping", (_, response) -> response.send())
+                        .get("/hang", (_, _) -> Mono.<Void>never().doOnSubscribe(_ -> occupied.complete(null))))
                 .bindNow();
-        servers.add(fullServer);
-        register(fullServer.port());
-        configure(1, ServicePolicy.builder());
-        HttpClient jdkClient = HttpClient.newHttpClient();
-        TestedClient client = ClientsApplication.client(apps.rollcallRestClient()
-                .requestFactory(new JdkClientHttpRequestFactory(jdkClient))
-                .build());
-        client.get(service); // The connection changes to HTTP/2.
-        await().ignoreExceptions().until(() -> client.get(service).status() == 200);
-        start(() -> await().ignoreExceptions()
-                .until(() -> openStreams.get() > 0 || client.post(service, "slow order") != null));
-        await().until(() -> openStreams.get() == 1);
-        users.add("1.0.0");
-        configure(2, ServicePolicy.builder().strategy("round-robin"));
-
-        try {
-            assertThat(List.of(client.post(service, "order"), client.post(service, "order")))
-                    .extracting(Reply::status)
-                    .containsOnly(200);
-            assertThat(users.requests()).isEqualTo(2);
-        } finally {
-            jdkClient.shutdownNow();
-        }
+        servers.add(server);
+        Function<String, CompletableFuture<?>> get = path -> jdkClient.sendAsync(
+                HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + server.port() + path))
+                        .build(),
+                BodyHandlers.discarding());
+        get.apply("/ping").join(); // The connection changes to HTTP/2.
+        // The client may release the previous stream only after it has returned the response.
+        await().until(() -> {
+            CompletableFuture.anyOf(get.apply("/hang"), occupied)
+                    .exceptionally(_ -> null)
+                    .join();
+            return occupied.isDone();
+        });
+        return server;
     }
 
     private void assertTimesOut(TestedClient client) {
