@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
  * @param namespace the namespace, or null to use the namespace of this process
  * @param selector an additional label selector for the slices in the syntax of {@code kubectl -l}, or null
  * @param port the name or number of the port to call, or null to choose the port automatically
- * @param prefersHttps whether the automatic choice takes the port {@code https} before the port {@code http}
+ * @param prefersHttps whether the automatic choice takes the port {@code https} before the port {@code http}, or null
+ *     if the URL does not say
  */
 record KubernetesUrl(
         RegistryUrl url,
@@ -24,7 +25,7 @@ record KubernetesUrl(
         @Nullable String namespace,
         @Nullable String selector,
         @Nullable String port,
-        boolean prefersHttps) {
+        @Nullable Boolean prefersHttps) {
     /**
      * The URL syntax. The default port is 8001 ({@code kubectl proxy}) without TLS, and 6443 (the API server) with TLS.
      */
@@ -46,13 +47,14 @@ record KubernetesUrl(
      */
     static KubernetesUrl of(URI uri) {
         RegistryUrl url = RegistryUrl.parse(uri, FORM);
+        String prefersHttps = url.parameter("prefer-https", "true|false", "true or false");
         return new KubernetesUrl(
                 url,
                 url.parameter("context"),
                 url.parameter("namespace", NAME.pattern(), "1 to 63 of a-z 0-9 -"),
                 url.parameter("selector"),
                 url.parameter("port"),
-                "true".equals(url.parameter("prefer-https", "true|false", "true or false")));
+                prefersHttps == null ? null : Boolean.valueOf(prefersHttps));
     }
 
     /** Returns the URL of the API server, or null if the server comes from the pod environment or the kubeconfig. */
