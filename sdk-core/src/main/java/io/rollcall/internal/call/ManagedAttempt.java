@@ -31,4 +31,7 @@ public interface ManagedAttempt extends CallAttempt {
 
     /** Reports that the client has given up before it asked for the body, so no instance can process the request. */
     void markUnsent();
+
+    /** Reports that the client has given up before it had a connection, so even a POST may go to another instance. */
+    void markUnconnected();
 }

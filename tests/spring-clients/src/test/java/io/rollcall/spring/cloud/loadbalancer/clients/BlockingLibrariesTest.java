@@ -27,10 +27,14 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.apache.hc.client5.http.impl.classic.HttpClients;
+import org.apache.hc.client5.http.impl.io.PoolingHttpClientConnectionManagerBuilder;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.http.client.ClientHttpRequestFactory;
 import org.springframework.http.client.HttpComponentsClientHttpRequestFactory;
@@ -81,6 +85,32 @@ class BlockingLibrariesTest {
         assertTimesOut(restClient(new HttpComponentsClientHttpRequestFactory()));
 
         await().until(() -> frozenInstance.waitingConnections() == 0);
+    }
+
+    /** The frozen instance gets one call, which occupies the pool's only connection to it. */
+    @ParameterizedTest
+    @ValueSource(strings = {"order", ""})
+    void attemptTimeoutMovesPostForWhichApacheHasNoConnection(String body) throws Exception {
+        register(frozenInstance.port());
+        configure(1, ServicePolicy.builder());
+        TestedClient client = restClient(new HttpComponentsClientHttpRequestFactory(HttpClients.custom()
+                .setConnectionManager(PoolingHttpClientConnectionManagerBuilder.create()
+                        .setMaxConnPerRoute(1)
+                        .build())
+                .build()));
+        CompletableFuture<Void> slowCall = start(() -> client.get(service));
+        await().until(() -> frozenInstance.waitingConnections() == 1);
+        users.add("1.0.0");
+        configure(2, ServicePolicy.builder().strategy("round-robin").attemptTimeout(TIMEOUT.multipliedBy(3)));
+
+        assertThat(List.of(client.post(service, body), client.post(service, body)))
+                .extracting(Reply::status)
+                .containsOnly(200);
+
+        assertThat(users.requests()).isEqualTo(2);
+        frozenInstance.thaw();
+        slowCall.join();
+        assertThat(frozenInstance.arrivals()).hasSize(1);
     }
 
     @Test
