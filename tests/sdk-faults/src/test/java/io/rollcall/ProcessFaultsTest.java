@@ -187,7 +187,11 @@ class ProcessFaultsTest {
         List<String> views = new CopyOnWriteArrayList<>();
         DiscoveredService orders = other.service("orders");
         orders.awaitInstances(1, AWAIT_TIMEOUT);
-        orders.onChange(change -> views.add(change.toString()));
+        orders.onChange(change -> {
+            if (!change.before().instances().isEmpty()) { // The event of the first lookup may still be on its way.
+                views.add(change.toString());
+            }
+        });
 
         child.resume();
         child.awaitLine("state SUPERSEDED");
