@@ -2,6 +2,7 @@ package io.rollcall.internal.call;
 
 import io.rollcall.call.CallAttempt;
 import io.rollcall.loadbalancer.Selection;
+import java.util.concurrent.CompletableFuture;
 
 /** An attempt with the additional operations that Rollcall's own integrations need. Implementations are thread-safe. */
 public interface ManagedAttempt extends CallAttempt {
@@ -34,4 +35,10 @@ public interface ManagedAttempt extends CallAttempt {
 
     /** Reports that the client has given up before it had a connection, so even a POST may go to another instance. */
     void markUnconnected();
+
+    /** Probes whether this attempt's instance accepts no connection. */
+    CompletableFuture<Boolean> isSilent();
+
+    /** Probes whether the call has a retry left, and another instance that accepts a connection. */
+    CompletableFuture<Boolean> canMove();
 }

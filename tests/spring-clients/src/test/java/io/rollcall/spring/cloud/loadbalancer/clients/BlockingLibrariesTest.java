@@ -13,6 +13,12 @@ import io.rollcall.mock.instance.RegistrationRequest;
 import io.rollcall.spring.testing.Fleet;
 import io.rollcall.testing.FrozenInstance;
 import io.rollcall.testing.HttpInstance;
+import java.io.Closeable;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -32,8 +38,13 @@ import org.apache.hc.client5.http.impl.io.PoolingHttpClientConnectionManagerBuil
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.http.client.ClientHttpRequestFactory;
@@ -47,6 +58,7 @@ import reactor.netty.http.server.HttpServer;
 
 /** Tests what only one of the HTTP libraries below Spring's blocking clients does. It also runs on Spring Boot 3.5. */
 @ExtendWith(BalancedApps.Resolver.class)
+@Execution(ExecutionMode.CONCURRENT)
 class BlockingLibrariesTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
     private static final AtomicInteger SERVICE_COUNTER = new AtomicInteger();
@@ -54,6 +66,7 @@ class BlockingLibrariesTest {
     private final BalancedApps apps;
     private final String service = "users-library-" + SERVICE_COUNTER.incrementAndGet();
 
+    private final List<Closeable> sockets = new ArrayList<>();
     private final List<DisposableServer> servers = new ArrayList<>();
 
     private final HttpClient jdkClient =
@@ -71,7 +84,10 @@ class BlockingLibrariesTest {
     }
 
     @AfterEach
-    void stopServers() {
+    void stopServers() throws IOException {
+        for (Closeable socket : sockets) {
+            socket.close();
+        }
         jdkClient.shutdownNow();
         servers.forEach(DisposableServer::dispose);
     }
@@ -111,6 +127,49 @@ class BlockingLibrariesTest {
         frozenInstance.thaw();
         slowCall.join();
         assertThat(frozenInstance.arrivals()).hasSize(1);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, order", "true, ''", "false, order", "false, ''"})
+    @EnabledOnOs(OS.LINUX)
+    void postMovesFromHostThatIsDown(boolean usesApache, String body) throws Exception {
+        register(openSilentPort().getLocalPort());
+        users.add("1.0.0");
+        configure(2, ServicePolicy.builder().strategy("round-robin").timeout(AWAIT_TIMEOUT));
+        TestedClient client = usesApache ? restClient(new HttpComponentsClientHttpRequestFactory()) : restTemplate();
+
+        assertThat(List.of(client.post(service, body), client.post(service, body)))
+                .extracting(Reply::status)
+                .containsOnly(200);
+        assertThat(users.requests()).isEqualTo(2);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    @EnabledOnOs(OS.LINUX)
+    void postWaitsForSilentHostIfNoOtherInstanceAcceptsConnections(boolean usesApache) throws Exception {
+        register(openSilentPort().getLocalPort());
+        register(openSilentPort().getLocalPort());
+        configure(2, ServicePolicy.builder().timeout(Duration.ofSeconds(6)));
+
+        assertTimesOut(usesApache ? restClient(new HttpComponentsClientHttpRequestFactory()) : restTemplate());
+
+        assertThat(apps.attempts(ClientKind.FEIGN, service)).hasSizeLessThan(2);
+    }
+
+    /** Linux does not reply to a new connection while the accept queue is full. */
+    private ServerSocket openSilentPort() throws IOException {
+        ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+        sockets.add(server);
+        try {
+            while (true) {
+                Socket socket = new Socket();
+                sockets.add(socket);
+                socket.connect(server.getLocalSocketAddress(), 300);
+            }
+        } catch (SocketTimeoutException _) {
+            return server;
+        }
     }
 
     @Test
