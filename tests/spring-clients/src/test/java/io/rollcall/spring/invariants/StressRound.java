@@ -233,5 +233,6 @@ final class StressRound implements AutoCloseable {
         timer.shutdownNow();
         callers.shutdownNow();
         apps.close();
+        calls.clear(); // A library can keep this round reachable, and several rounds' calls do not fit into the heap.
     }
 }
