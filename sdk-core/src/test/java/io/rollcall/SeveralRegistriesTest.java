@@ -9,6 +9,8 @@ import static org.awaitility.Awaitility.await;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.rollcall.event.RegistrationStateChangedEvent;
 import io.rollcall.event.RollcallListener;
+import io.rollcall.internal.lease.DrainReason;
+import io.rollcall.internal.lease.ManagedRegistration;
 import io.rollcall.metrics.RollcallMetrics;
 import io.rollcall.mock.MockRegistry;
 import io.rollcall.mock.instance.RegistrationRequest;
@@ -256,6 +258,26 @@ class SeveralRegistriesTest {
             assertThat(registration.isUp()).isFalse();
             registration.close();
             assertThat(newRegistry.instances()).isEmpty();
+        }
+    }
+
+    @Test
+    void recordsDrainReasonAfterBeingSupersededInPrimaryRegistry() {
+        try (Rollcall rollcall =
+                        builderWithRole("written").drainDelay(Duration.ZERO).build();
+                Rollcall successor = LongTimeouts.builder(oldRegistry.uri())
+                        .drainDelay(Duration.ZERO)
+                        .build()) {
+            ManagedRegistration registration =
+                    (ManagedRegistration) rollcall.register(instance.instance().build());
+            registration.awaitUp(AWAIT_TIMEOUT);
+            await().until(() -> hasHeartbeat(newRegistry));
+            successor.register(instance.instance().build());
+            await().until(() -> registration.state() == State.LOST);
+
+            registration.update(DrainReason.READINESS, builder -> builder.status(InstanceStatus.DRAINING));
+
+            assertThat(registration.drainReason()).isEqualTo(DrainReason.READINESS);
         }
     }
 

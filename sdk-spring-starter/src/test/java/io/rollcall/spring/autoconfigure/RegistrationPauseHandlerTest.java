@@ -94,6 +94,21 @@ class RegistrationPauseHandlerTest {
         });
     }
 
+    @Test
+    void keepsEarlierDrainThroughPauseAndRefusal() {
+        app.run(context -> {
+            PauseHandler handler = handler(context, "5.1.0");
+            registration(context).drain();
+
+            handler.pause();
+            AvailabilityChangeEvent.publish(context.getSourceApplicationContext(), ReadinessState.REFUSING_TRAFFIC);
+            handler.resume();
+            AvailabilityChangeEvent.publish(context.getSourceApplicationContext(), ReadinessState.ACCEPTING_TRAFFIC);
+
+            assertThat(status(context)).isEqualTo(DRAINING);
+        });
+    }
+
     private static PauseHandler handler(ApplicationContext context, String version) {
         return new RegistrationPauseHandler(context.getBeanProvider(DefaultRollcallRegistration.class), version);
     }

@@ -103,6 +103,44 @@ class RegisteredStatusTest {
     }
 
     @Test
+    void keepsDrainByUpdateDuringRefusal() {
+        try (ConfigurableApplicationContext app = start("order-service", registry.uri())) {
+            AvailabilityChangeEvent.publish(app, ReadinessState.REFUSING_TRAFFIC);
+            registration(app).update(instance -> instance.status(InstanceStatus.DRAINING));
+
+            AvailabilityChangeEvent.publish(app, ReadinessState.ACCEPTING_TRAFFIC);
+
+            assertThat(registration(app).instance().status()).isEqualTo(InstanceStatus.DRAINING);
+        }
+    }
+
+    @Test
+    void refusalEndsAfterUpdateOfOtherAttributes() {
+        try (ConfigurableApplicationContext app = start("order-service", registry.uri())) {
+            AvailabilityChangeEvent.publish(app, ReadinessState.REFUSING_TRAFFIC);
+            registration(app).update(instance -> instance.weight(10));
+
+            AvailabilityChangeEvent.publish(app, ReadinessState.ACCEPTING_TRAFFIC);
+
+            assertThat(registration(app).instance().status()).isEqualTo(InstanceStatus.UP);
+        }
+    }
+
+    @Test
+    void refusalEndsAfterRegistrationHasRestarted() {
+        try (ConfigurableApplicationContext app = start("order-service", registry.uri())) {
+            AvailabilityChangeEvent.publish(app, ReadinessState.REFUSING_TRAFFIC);
+            app.getBean(RollcallRegistration.class).stop();
+            app.getBean(RollcallRegistration.class).start();
+            assertThat(registration(app).instance().status()).isEqualTo(InstanceStatus.DRAINING);
+
+            AvailabilityChangeEvent.publish(app, ReadinessState.ACCEPTING_TRAFFIC);
+
+            assertThat(registration(app).instance().status()).isEqualTo(InstanceStatus.UP);
+        }
+    }
+
+    @Test
     void isUpWithLazyInitializationToo() {
         try (ConfigurableApplicationContext app =
                 start("order-service", registry.uri(), "spring.main.lazy-initialization=true")) {

@@ -14,7 +14,7 @@ public final class ShutdownAnnouncement {
     private volatile String generations = "";
 
     /** Starts to announce the end of {@code registrations}. */
-    public void start(Collection<Registration> registrations) {
+    public void start(Collection<? extends Registration> registrations) {
         generations = registrations.stream()
                 .limit(100) // A long header could make callers reject the response.
                 .map(registration -> Long.toString(registration.instance().generation()))
