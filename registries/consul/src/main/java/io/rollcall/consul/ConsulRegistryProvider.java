@@ -2,9 +2,8 @@ package io.rollcall.consul;
 
 import io.rollcall.registry.BackendContext;
 import io.rollcall.registry.RegistryBackend;
-import io.rollcall.registry.RegistryBackendProvider;
+import io.rollcall.registry.support.AbstractRegistryProvider;
 import java.net.URI;
-import java.util.Set;
 
 /**
  * The backend provider for {@code consul://host:8500} and, with TLS, {@code consuls://host:8501}. The SDK loads this
@@ -12,14 +11,11 @@ import java.util.Set;
  *
  * @since 0.1
  */
-public final class ConsulRegistryProvider implements RegistryBackendProvider {
+public final class ConsulRegistryProvider extends AbstractRegistryProvider {
 
     /** Creates the provider. {@link java.util.ServiceLoader} calls this constructor. */
-    public ConsulRegistryProvider() {}
-
-    @Override
-    public Set<String> schemes() {
-        return ConsulUrl.FORM.schemes();
+    public ConsulRegistryProvider() {
+        super(ConsulUrl.FORM);
     }
 
     /**

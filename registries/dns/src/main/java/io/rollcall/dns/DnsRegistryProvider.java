@@ -31,4 +31,9 @@ public final class DnsRegistryProvider implements RegistryBackendProvider {
     public RegistryBackend create(URI endpoint, BackendContext context) {
         return new DnsRegistry(DnsUrl.of(endpoint), context);
     }
+
+    @Override
+    public boolean logsIn() {
+        return false;
+    }
 }

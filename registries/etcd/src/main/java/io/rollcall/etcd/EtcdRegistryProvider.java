@@ -2,10 +2,9 @@ package io.rollcall.etcd;
 
 import io.rollcall.registry.BackendContext;
 import io.rollcall.registry.RegistryBackend;
-import io.rollcall.registry.RegistryBackendProvider;
+import io.rollcall.registry.support.AbstractRegistryProvider;
 import java.net.URI;
 import java.time.Duration;
-import java.util.Set;
 
 /**
  * The backend provider for {@code etcd://host:2379} and, with TLS, {@code etcds://host:2379}. The SDK loads this class
@@ -13,7 +12,7 @@ import java.util.Set;
  *
  * @since 0.1
  */
-public final class EtcdRegistryProvider implements RegistryBackendProvider {
+public final class EtcdRegistryProvider extends AbstractRegistryProvider {
     /**
      * The time after which an idle watch stream is replaced. If the connection has died unnoticed, a change is then
      * delayed by at most 30 seconds.
@@ -21,11 +20,8 @@ public final class EtcdRegistryProvider implements RegistryBackendProvider {
     private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(25);
 
     /** Creates the provider. {@link java.util.ServiceLoader} calls this constructor. */
-    public EtcdRegistryProvider() {}
-
-    @Override
-    public Set<String> schemes() {
-        return EtcdUrl.FORM.schemes();
+    public EtcdRegistryProvider() {
+        super(EtcdUrl.FORM);
     }
 
     /**

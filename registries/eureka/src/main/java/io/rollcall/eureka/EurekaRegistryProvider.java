@@ -2,9 +2,8 @@ package io.rollcall.eureka;
 
 import io.rollcall.registry.BackendContext;
 import io.rollcall.registry.RegistryBackend;
-import io.rollcall.registry.RegistryBackendProvider;
+import io.rollcall.registry.support.AbstractRegistryProvider;
 import java.net.URI;
-import java.util.Set;
 
 /**
  * The backend provider for {@code eureka://host:8761} and, with TLS, {@code eurekas://host:8761}. The SDK loads this
@@ -12,14 +11,11 @@ import java.util.Set;
  *
  * @since 0.1
  */
-public final class EurekaRegistryProvider implements RegistryBackendProvider {
+public final class EurekaRegistryProvider extends AbstractRegistryProvider {
 
     /** Creates the provider. {@link java.util.ServiceLoader} calls this constructor. */
-    public EurekaRegistryProvider() {}
-
-    @Override
-    public Set<String> schemes() {
-        return EurekaUrl.FORM.schemes();
+    public EurekaRegistryProvider() {
+        super(EurekaUrl.FORM);
     }
 
     /**

@@ -2,9 +2,8 @@ package io.rollcall.gossip;
 
 import io.rollcall.registry.BackendContext;
 import io.rollcall.registry.RegistryBackend;
-import io.rollcall.registry.RegistryBackendProvider;
+import io.rollcall.registry.support.AbstractRegistryProvider;
 import java.net.URI;
-import java.util.Set;
 
 /**
  * The backend provider for {@code gossip://host:7946}. The SDK loads this class through
@@ -12,14 +11,11 @@ import java.util.Set;
  *
  * @since 0.1
  */
-public final class GossipRegistryProvider implements RegistryBackendProvider {
+public final class GossipRegistryProvider extends AbstractRegistryProvider {
 
     /** Creates the provider. {@link java.util.ServiceLoader} calls this constructor. */
-    public GossipRegistryProvider() {}
-
-    @Override
-    public Set<String> schemes() {
-        return GossipUrl.FORM.schemes();
+    public GossipRegistryProvider() {
+        super(GossipUrl.FORM);
     }
 
     /**
@@ -31,5 +27,10 @@ public final class GossipRegistryProvider implements RegistryBackendProvider {
     @Override
     public RegistryBackend create(URI endpoint, BackendContext context) {
         return new GossipRegistry(GossipUrl.of(endpoint), context);
+    }
+
+    @Override
+    public boolean logsIn() {
+        return false;
     }
 }

@@ -2,9 +2,8 @@ package io.rollcall.nacos;
 
 import io.rollcall.registry.BackendContext;
 import io.rollcall.registry.RegistryBackend;
-import io.rollcall.registry.RegistryBackendProvider;
+import io.rollcall.registry.support.AbstractRegistryProvider;
 import java.net.URI;
-import java.util.Set;
 
 /**
  * The backend provider for {@code nacos://host:8848} and, with TLS, {@code nacoss://host:8848}. The SDK loads this
@@ -12,14 +11,11 @@ import java.util.Set;
  *
  * @since 0.1
  */
-public final class NacosRegistryProvider implements RegistryBackendProvider {
+public final class NacosRegistryProvider extends AbstractRegistryProvider {
 
     /** Creates the provider. {@link java.util.ServiceLoader} calls this constructor. */
-    public NacosRegistryProvider() {}
-
-    @Override
-    public Set<String> schemes() {
-        return NacosUrl.FORM.schemes();
+    public NacosRegistryProvider() {
+        super(NacosUrl.FORM);
     }
 
     /**

@@ -36,4 +36,23 @@ public interface RegistryBackendProvider {
     default boolean isAgentOnEachHost() {
         return false;
     }
+
+    /**
+     * Returns whether the backends send {@link BackendContext#credentials()} to a server. The default implementation
+     * returns true.
+     */
+    default boolean logsIn() {
+        return true;
+    }
+
+    /**
+     * Returns whether {@code endpoint} is known not to use {@link BackendContext#tls()}. If the application has TLS
+     * settings, the SDK refuses to {@linkplain #logsIn log in} to such an endpoint on another host. The default
+     * implementation returns true only for backends that do not log in.
+     *
+     * @param endpoint the URL of the endpoint, without user info
+     */
+    default boolean ignoresTls(URI endpoint) {
+        return !logsIn();
+    }
 }

@@ -2,10 +2,9 @@ package io.rollcall.zookeeper;
 
 import io.rollcall.registry.BackendContext;
 import io.rollcall.registry.RegistryBackend;
-import io.rollcall.registry.RegistryBackendProvider;
+import io.rollcall.registry.support.AbstractRegistryProvider;
 import java.net.URI;
 import java.time.Duration;
-import java.util.Set;
 
 /**
  * The backend provider for {@code zookeeper://host:2181,host:2181}. The SDK loads this class through
@@ -13,16 +12,13 @@ import java.util.Set;
  *
  * @since 0.1
  */
-public final class ZookeeperRegistryProvider implements RegistryBackendProvider {
+public final class ZookeeperRegistryProvider extends AbstractRegistryProvider {
     /** The keep-alive interval of an idle watch. The SDK replaces a watch that shows no activity for 35 seconds. */
     private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(15);
 
     /** Creates the provider. {@link java.util.ServiceLoader} calls this constructor. */
-    public ZookeeperRegistryProvider() {}
-
-    @Override
-    public Set<String> schemes() {
-        return ZookeeperUrl.FORM.schemes();
+    public ZookeeperRegistryProvider() {
+        super(ZookeeperUrl.FORM);
     }
 
     /**

@@ -1,7 +1,6 @@
 package io.rollcall.spring.autoconfigure;
 
 import java.time.Duration;
-import java.util.List;
 import org.springframework.boot.cloud.CloudPlatform;
 import org.springframework.boot.context.event.ApplicationReadyEvent;
 import org.springframework.boot.context.properties.bind.Binder;
@@ -10,9 +9,9 @@ import org.springframework.context.ApplicationListener;
 import org.springframework.core.env.Environment;
 
 /**
- * The drain delay of a web application whose callers find it through {@code kubernetes:}, so that it has no
- * registration. Kubernetes sends SIGTERM while it tells the callers, and the server must outlast that message. This
- * class is thread-safe.
+ * The drain delay of a web application whose callers find it in a registry of pods, so that it has no registration.
+ * Kubernetes sends SIGTERM while it tells the callers, and the server must outlast that message. This class is
+ * thread-safe.
  */
 class PodDrainDelay implements ApplicationListener<ApplicationReadyEvent> {
     /** A pod may have spent most of its grace period in a preStop hook, so a longer drain delay does not apply. */
@@ -32,13 +31,13 @@ class PodDrainDelay implements ApplicationListener<ApplicationReadyEvent> {
         }
     }
 
-    /** Returns the delay, which is zero unless Kubernetes is one of the registries. */
-    Duration get(List<String> registryUrls) {
+    /** Returns the delay, which is zero unless one of the registries lists pods. */
+    Duration get(boolean discoversPods) {
         Environment environment = context.getEnvironment();
         if (!wasReady
                 || !CloudPlatform.KUBERNETES.isActive(environment)
                 || !environment.containsProperty("local.server.port")
-                || registryUrls.stream().noneMatch(url -> url.startsWith("kubernetes"))) {
+                || !discoversPods) {
             return Duration.ZERO;
         }
         Duration delay = Binder.get(environment)

@@ -3,7 +3,6 @@ package io.rollcall.spring.autoconfigure;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
-import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.boot.SpringApplication;
@@ -14,24 +13,24 @@ import org.springframework.context.support.GenericApplicationContext;
 class PodDrainDelayTest {
     @ParameterizedTest
     @CsvSource({
-        "kubernetes://127.0.0.1:1, local.server.port=8080, PT1S",
-        "kubernetes://127.0.0.1:1, local.server.port=8080 rollcall.drain-delay=0s, PT0S",
-        "kubernetes://127.0.0.1:1, local.server.port=8080 rollcall.drain-delay=40s, PT1S",
-        "kubernetes://127.0.0.1:1, local.server.port=8080 spring.main.cloud-platform=none, PT0S",
-        "kubernetes://127.0.0.1:1, spring.main.web-application-type=none, PT0S",
-        "static:users=127.0.0.1:1, local.server.port=8080, PT0S"
+        "true, local.server.port=8080, PT1S",
+        "true, local.server.port=8080 rollcall.drain-delay=0s, PT0S",
+        "true, local.server.port=8080 rollcall.drain-delay=40s, PT1S",
+        "true, local.server.port=8080 spring.main.cloud-platform=none, PT0S",
+        "true, spring.main.web-application-type=none, PT0S",
+        "false, local.server.port=8080, PT0S"
     })
-    void appliesOnlyToReadyWebServerThatKubernetesLists(String url, String properties, Duration expected) {
+    void appliesOnlyToReadyWebServerThatKubernetesLists(boolean discoversPods, String properties, Duration expected) {
         try (GenericApplicationContext context = new GenericApplicationContext()) {
             TestPropertyValues.of("spring.main.cloud-platform=kubernetes")
                     .and(properties.split(" "))
                     .applyTo(context);
             PodDrainDelay delay = new PodDrainDelay(context);
-            assertThat(delay.get(List.of(url))).isZero();
+            assertThat(delay.get(discoversPods)).isZero();
 
             delay.onApplicationEvent(new ApplicationReadyEvent(new SpringApplication(), new String[0], context, null));
 
-            assertThat(delay.get(List.of(url))).isEqualTo(expected);
+            assertThat(delay.get(discoversPods)).isEqualTo(expected);
         }
     }
 }

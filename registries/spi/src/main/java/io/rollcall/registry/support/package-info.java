@@ -3,6 +3,7 @@
  *
  * <ul>
  *   <li>{@link io.rollcall.registry.support.RegistryUrl} parses the registry URL and its query parameters.
+ *   <li>{@link io.rollcall.registry.support.AbstractRegistryProvider} is the base of a provider for such URLs.
  *   <li>{@link io.rollcall.registry.support.Login} provides the user name and password as separate values.
  *   <li>{@link io.rollcall.registry.support.RegistryFailures} creates exceptions with a reason and advice.
  *   <li>{@link io.rollcall.registry.text.InstanceText} converts instances to and from strings.

@@ -33,6 +33,11 @@ public final class ListRegistryProvider implements RegistryBackendProvider {
                 context.threads());
     }
 
+    @Override
+    public boolean logsIn() {
+        return false;
+    }
+
     /** Masks the secrets in the metadata of a static list, because logs and Actuator show the registry's URL. */
     private static String maskSecrets(URI endpoint) {
         return PARAMETER.matcher(endpoint.toString()).replaceAll(parameter -> {

@@ -65,7 +65,9 @@ public abstract class OldClient {
     /** Returns the key that disables discovery, but not Consul Config or Nacos Config. */
     abstract String enabledKey();
 
-    abstract boolean isEnabled(OldSettings settings);
+    boolean isEnabled(OldSettings settings) {
+        return settings.getBoolean(enabledKey(), true);
+    }
 
     /** Returns the keys that disable only the registration if they are false. */
     abstract List<String> registrationKeys();
@@ -74,6 +76,9 @@ public abstract class OldClient {
     final boolean registers(OldSettings settings) {
         return registrationKeys().stream().allMatch(key -> settings.getBoolean(key, true));
     }
+
+    /** Passes any further keys that affect whether or where the application registers to {@code check}. */
+    void checkLeftoverKeys(LeftoverKeyCheck check) {}
 
     /** Returns whether {@code key} is an entry of one of the client's maps that the client never reads. */
     boolean isUnreadEntry(String key, OldSettings settings) {

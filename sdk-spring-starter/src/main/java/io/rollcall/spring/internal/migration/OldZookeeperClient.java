@@ -5,6 +5,7 @@ import static io.rollcall.spring.internal.migration.LostSetting.anyValueExcept;
 import static io.rollcall.spring.internal.migration.LostSetting.replacedByParameter;
 import static io.rollcall.spring.internal.migration.LostSetting.replacedByProperty;
 
+import io.rollcall.model.ServiceInstance;
 import java.util.List;
 
 /** The settings of Spring Cloud Zookeeper's discovery client. */
@@ -86,5 +87,12 @@ final class OldZookeeperClient extends UntranslatedClient {
                     CONNECT_STRING,
                     "To use the same servers and chroot, set rollcall.registry=zookeeper://${" + CONNECT_STRING + "}.");
         }
+    }
+
+    @Override
+    void checkLeftoverKeys(LeftoverKeyCheck check, ServiceInstance instance) {
+        switches().forEach(setting -> check.checkSwitch(setting.key()));
+        check.checkParameter(DISCOVERY + "root", "prefix", "/services");
+        check.checkTls(DISCOVERY + "instance-ssl-port", instance);
     }
 }

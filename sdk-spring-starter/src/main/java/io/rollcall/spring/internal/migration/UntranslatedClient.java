@@ -1,5 +1,6 @@
 package io.rollcall.spring.internal.migration;
 
+import io.rollcall.model.ServiceInstance;
 import io.rollcall.spring.InvalidSettingException;
 import java.util.List;
 import java.util.stream.Stream;
@@ -77,6 +78,9 @@ public abstract class UntranslatedClient {
 
     /** Reports the settings that had an effect only inside a Kubernetes cluster. */
     void checkPod(ConfigurableEnvironment environment, String url, MigrationReport report) {}
+
+    /** Passes the keys that affect whether, where or how {@code instance} is registered to {@code check}. */
+    void checkLeftoverKeys(LeftoverKeyCheck check, ServiceInstance instance) {}
 
     /** Returns the keys that can cause a warning or an error. */
     final List<String> reportedKeys() {
