@@ -53,11 +53,15 @@ final class OwnEnvs {
                 : instance.toBuilder().env(envs.iterator().next()).build();
     }
 
-    /** Sets the environment to that of the application's own registration, now and after each update. */
-    void followOnly(ManagedRegistration registration) {
+    /**
+     * Sets the environment to that of the application's own registration, now and after each update. Other
+     * registrations then no longer matter, so use this method instead of {@link #track}.
+     */
+    ManagedRegistration followOnly(ManagedRegistration registration) {
         Runnable refresh = () -> set(registration.instance().env());
         registration.setUpdateListener(refresh);
         refresh.run();
+        return registration;
     }
 
     /** Follows the environment of {@code registration} until the registration ends. */
