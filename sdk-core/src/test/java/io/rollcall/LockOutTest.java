@@ -52,12 +52,12 @@ class LockOutTest {
 
     private static void assertLockedOut(Rollcall rollcall) {
         for (int probe = 0; probe < 5; probe++) {
-            assertThat(rollcall.isLockedOut()).isTrue();
+            assertThat(rollcall.holdBackProbe(false)).isTrue();
         }
     }
 
     private static void awaitReady(Rollcall rollcall) {
-        await().until(() -> !rollcall.isLockedOut());
+        await().until(() -> !rollcall.holdBackProbe(false));
     }
 
     @Test
@@ -81,7 +81,7 @@ class LockOutTest {
 
             writeStatus.set(401);
             await().until(registration::lastError, error -> error != null && error.kind() == Kind.UNAUTHORIZED);
-            assertThat(rollcall.isLockedOut()).isFalse();
+            assertThat(rollcall.holdBackProbe(false)).isFalse();
         }
     }
 
@@ -97,7 +97,7 @@ class LockOutTest {
     @Test
     void sparesProcessThatDoesNotRegister() {
         try (Rollcall rollcall = builderForStub().prefetch("users").build()) {
-            assertThat(rollcall.isLockedOut()).isFalse();
+            assertThat(rollcall.holdBackProbe(false)).isFalse();
         }
     }
 
@@ -106,7 +106,7 @@ class LockOutTest {
         try (Rollcall rollcall =
                 builderForRegistry().registryTokenFile(folder.resolve("token")).build()) {
             registerAndAwait(rollcall, Kind.UNAUTHORIZED);
-            assertThat(rollcall.isLockedOut()).isFalse();
+            assertThat(rollcall.holdBackProbe(false)).isFalse();
         }
     }
 

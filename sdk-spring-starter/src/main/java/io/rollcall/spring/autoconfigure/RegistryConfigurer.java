@@ -81,7 +81,8 @@ record RegistryConfigurer(
     private void completeMigration(RollcallBuilder builder) {
         List<String> ignoredKeys = properties.migration().ignore();
         oldDefaults.warnAboutLostHealthCheck(ignoredKeys);
-        UntranslatedClient.checkAll(environment, InternalRollcall.registryUrls(builder), ignoredKeys);
+        UntranslatedClient.checkAll(
+                environment, InternalRollcall.settings(builder).registryUrls(), ignoredKeys);
         boolean migrated = oldDefaults.isApplied()
                 || (!isDevRegistryForced() && OldSettingsPropertySource.providesRegistry(environment));
         if (migrated && !isServerOnLoopback()) {

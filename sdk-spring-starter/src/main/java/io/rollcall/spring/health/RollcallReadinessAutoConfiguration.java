@@ -27,11 +27,10 @@ final class RollcallReadinessAutoConfiguration {
     @Bean
     HealthEndpointGroupsPostProcessor rollcallReadinessGroup(
             ObjectProvider<RollcallRegistration> registration, ObjectProvider<Rollcall> rollcall) {
-        return groups -> new DelayedReadinessGroups(
-                groups,
-                () -> InternalRollcall.isLockedOut(rollcall.getObject())
-                        || (registration.stream()
-                                        .anyMatch(bean -> bean.current().isPresent())
-                                && InternalRollcall.isHidden(rollcall.getObject())));
+        return groups -> new DelayedReadinessGroups(groups, () -> {
+            boolean hasRegistered =
+                    registration.stream().anyMatch(bean -> bean.current().isPresent());
+            return InternalRollcall.holdBackProbe(rollcall.getObject(), hasRegistered);
+        });
     }
 }

@@ -67,7 +67,8 @@ class OldClientDefaultsTest {
                         RollcallBuilderCustomizer.class,
                         () -> builder ->
                                 customizedBuilder.set(customDelay == null ? builder : builder.drainDelay(customDelay)))
-                .run(context -> assertThat(InternalRollcall.configuredDrainDelay(customizedBuilder.get()))
+                .run(context -> assertThat(InternalRollcall.settings(customizedBuilder.get())
+                                .drainDelay())
                         .isEqualTo(expectedDelay));
     }
 

@@ -61,13 +61,13 @@ final class PolicyLayers {
     /** Applies one customizer's changes of the default policy and of the services' policies. */
     void applyCustomizer(RollcallBuilderCustomizer customizer) {
         customizer.customize(builder);
-        if (InternalRollcall.hasReplacedDefaultPolicy(builder)) {
+        if (InternalRollcall.settings(builder).hasReplacedDefaultPolicy()) {
             restoreRestrictions();
         }
     }
 
     private void applyServicePropertiesAndRules(String service, ServicePolicy.Builder policy) {
-        Base base = new Base(policy.build(), InternalRollcall.hasReplacedDefaultPolicy(builder));
+        Base base = new Base(policy.build(), InternalRollcall.settings(builder).hasReplacedDefaultPolicy());
         InternalPolicy.copyFrom(
                 policy,
                 policiesByBase

@@ -27,21 +27,22 @@ public interface DevRegistry {
      * @param registry the development registry, or null if its library is missing
      */
     static void apply(@Nullable Boolean enabled, @Nullable DevRegistry registry, RollcallBuilder builder) {
+        boolean hasRegistry = InternalRollcall.settings(builder).hasRegistry();
         if (Boolean.TRUE.equals(enabled)) {
-            builder.registry(requireUsable(registry, builder).start().toString());
-        } else if (enabled == null && registry != null && !InternalRollcall.hasRegistry(builder)) {
+            builder.registry(requireUsable(registry, hasRegistry).start().toString());
+        } else if (enabled == null && registry != null && !hasRegistry) {
             builder.registry(registry.start().toString());
         }
     }
 
-    private static DevRegistry requireUsable(@Nullable DevRegistry registry, RollcallBuilder builder) {
+    private static DevRegistry requireUsable(@Nullable DevRegistry registry, boolean hasRegistry) {
         if (registry == null) {
             throw new InvalidSettingException(
                     "rollcall.dev-registry.enabled",
                     "true (expected: false unless " + ARTIFACT + " is on the class path)",
                     "Add " + ARTIFACT + " to the dependencies, or remove the property.");
         }
-        if (InternalRollcall.hasRegistry(builder)) {
+        if (hasRegistry) {
             throw new InvalidSettingException(
                     "rollcall.dev-registry.enabled",
                     "true (expected: false if a RollcallBuilderCustomizer sets a registry)",
