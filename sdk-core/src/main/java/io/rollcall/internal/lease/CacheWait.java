@@ -3,6 +3,7 @@ package io.rollcall.internal.lease;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.rollcall.model.ServiceInstance;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.BooleanSupplier;
@@ -29,23 +30,38 @@ final class CacheWait {
     private static final Duration FIRST_CHECK_TIMEOUT = Duration.ofMillis(800);
 
     private static final Duration MIN_CHECK_INTERVAL = Duration.ofSeconds(1);
+    private static final String WAIT_MESSAGE =
+            "The readiness probe waits until the registry's cache shows this instance, for at most {} s.";
     private static final Logger LOG = LoggerFactory.getLogger(CacheWait.class);
+
+    private enum Phase {
+        /** No instance is UP and no probe has arrived. This is the only phase without a deadline. */
+        IDLE,
+        /** A probe has arrived, but no instance is UP yet. */
+        REGISTERING,
+        /** A request asks the registry whether it serves the instance. */
+        CHECKING,
+        /** The cache hides the instance, so a later probe checks again. */
+        HIDDEN,
+        /** The registry serves the instance, and the callers need time to see it. */
+        SERVED,
+        ENDED
+    }
 
     private final LeaseContext context;
     private final CompletableFuture<Void> firstCheck = new CompletableFuture<>();
 
     @GuardedBy("this")
-    private @Nullable ServiceInstance instance;
+    private Phase phase = Phase.IDLE;
 
-    /** Null until an instance is UP or a probe arrives. */
     @GuardedBy("this")
-    private @Nullable Long endNanos;
+    private @Nullable ServiceInstance latestInstance;
+
+    @GuardedBy("this")
+    private long deadlineNanos;
 
     @GuardedBy("this")
     private long nextCheckNanos;
-
-    @GuardedBy("this")
-    private boolean needsCheck = true;
 
     CacheWait(LeaseContext context) {
         this.context = context;
@@ -54,22 +70,23 @@ final class CacheWait {
         }
     }
 
-    /** Records that the registry has acknowledged {@code upInstance} as UP. */
-    synchronized void onUp(ServiceInstance upInstance) {
-        boolean isFirst = instance == null;
-        instance = upInstance;
-        if (isFirst && !hasEnded()) {
-            endNanos = now() + MAX_WAIT.toNanos();
-            startCheck(upInstance);
+    /** Records that the registry has acknowledged {@code instance} as UP. */
+    synchronized void onUp(ServiceInstance instance) {
+        latestInstance = instance;
+        endIfOverdue();
+        if (phase == Phase.IDLE || phase == Phase.REGISTERING) {
+            deadlineNanos = now() + MAX_WAIT.toNanos();
+            startCheck(instance);
         }
     }
 
     /**
-     * Returns whether a readiness probe that would otherwise succeed must fail. This method can block briefly.
+     * Handles a readiness probe that would otherwise succeed, and returns whether it must fail. The probe may wait
+     * briefly for the first check, and may start another check.
      *
      * @param isFutile returns whether to end the wait
      */
-    boolean isHidden(BooleanSupplier isFutile) {
+    boolean holdBackProbe(BooleanSupplier isFutile) {
         if (!isFutile.getAsBoolean()) {
             RegistrationWaits.awaitDone(firstCheck, FIRST_CHECK_TIMEOUT);
         }
@@ -77,57 +94,54 @@ final class CacheWait {
             end();
         }
         synchronized (this) {
-            if (endNanos == null) {
-                endNanos = now() + MAX_REGISTRATION_WAIT.toNanos();
+            endIfOverdue();
+            if (phase == Phase.IDLE) {
+                phase = Phase.REGISTERING;
+                deadlineNanos = now() + MAX_REGISTRATION_WAIT.toNanos();
+            } else if (phase == Phase.HIDDEN && now() - nextCheckNanos >= 0) {
+                startCheck(Objects.requireNonNull(latestInstance));
             }
-            if (hasEnded()) {
-                firstCheck.complete(null);
-                return false;
-            }
-            if (instance != null && needsCheck && now() - nextCheckNanos >= 0) {
-                startCheck(instance);
-            }
-            return true;
+            return phase != Phase.ENDED;
+        }
+    }
+
+    @GuardedBy("this")
+    private void endIfOverdue() {
+        if (phase != Phase.IDLE && now() - deadlineNanos >= 0) {
+            end();
         }
     }
 
     private synchronized void end() {
-        endNanos = now();
+        phase = Phase.ENDED;
         firstCheck.complete(null);
     }
 
     @GuardedBy("this")
-    private boolean hasEnded() {
-        return endNanos != null && now() - endNanos >= 0;
-    }
-
-    @GuardedBy("this")
-    private void startCheck(ServiceInstance checkedInstance) {
-        needsCheck = false;
+    private void startCheck(ServiceInstance instance) {
+        phase = Phase.CHECKING;
         nextCheckNanos = now() + MIN_CHECK_INTERVAL.toNanos();
         try {
-            context.runtime().io().execute(() -> onChecked(context.backend().isServed(checkedInstance)));
+            context.runtime().io().execute(() -> onChecked(context.backend().isServed(instance)));
         } catch (RejectedExecutionException e) { // Rollcall is closing.
             end();
         }
     }
 
     private synchronized void onChecked(boolean isServed) {
-        boolean isFirst = !firstCheck.isDone();
-        needsCheck = !isServed;
-        if (isServed && isFirst) {
+        boolean isFirst = firstCheck.complete(null);
+        if (phase == Phase.ENDED || (isServed && isFirst)) {
             end();
-        } else if (isServed && endNanos != null) {
-            endNanos = now()
-                    + Math.min(endNanos - now(), context.backend().drainDelay().toNanos());
-        } else if (isFirst) {
-            context.runtime()
-                    .log()
-                    .execute(() -> LOG.info(
-                            "The readiness probe waits until the registry's cache shows this instance, for at most {} s.",
-                            MAX_WAIT.toSeconds()));
+        } else if (isServed) {
+            phase = Phase.SERVED;
+            long drainDelayNanos = context.backend().drainDelay().toNanos();
+            deadlineNanos = now() + Math.min(deadlineNanos - now(), drainDelayNanos);
+        } else {
+            phase = Phase.HIDDEN;
+            if (isFirst) {
+                context.runtime().log().execute(() -> LOG.info(WAIT_MESSAGE, MAX_WAIT.toSeconds()));
+            }
         }
-        firstCheck.complete(null);
     }
 
     private long now() {

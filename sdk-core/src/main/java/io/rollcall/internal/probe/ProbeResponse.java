@@ -35,7 +35,7 @@ record ProbeResponse(int status, ObjectNode json) {
         if (response.status == OK && lockOut.isActive()) {
             return readiness(Health.of(InstanceStatus.STARTING, "no registry has granted this process access yet"));
         }
-        return response.status == OK && process.isHidden()
+        return response.status == OK && process.holdBackProbe()
                 ? readiness(Health.of(InstanceStatus.STARTING, "the registry's cache still hides this process"))
                 : response;
     }
