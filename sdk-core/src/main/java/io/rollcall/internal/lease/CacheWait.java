@@ -1,6 +1,7 @@
 package io.rollcall.internal.lease;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.rollcall.loadbalancer.internal.concurrent.Tasks;
 import io.rollcall.model.ServiceInstance;
 import java.time.Duration;
 import java.util.Objects;
@@ -88,7 +89,7 @@ final class CacheWait {
      */
     boolean holdBackProbe(BooleanSupplier isFutile) {
         if (!isFutile.getAsBoolean()) {
-            RegistrationWaits.awaitDone(firstCheck, FIRST_CHECK_TIMEOUT);
+            Tasks.awaitDone(firstCheck, FIRST_CHECK_TIMEOUT);
         }
         if (isFutile.getAsBoolean()) {
             end();

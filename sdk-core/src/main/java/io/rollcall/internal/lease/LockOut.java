@@ -1,6 +1,7 @@
 package io.rollcall.internal.lease;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.rollcall.loadbalancer.internal.concurrent.Tasks;
 import io.rollcall.registry.RegistryBackend;
 import io.rollcall.registry.RegistryException;
 import io.rollcall.registry.security.CredentialsException;
@@ -73,7 +74,7 @@ public final class LockOut {
                 || loops.stream().anyMatch(loop -> loop.whenFirstResult().isDone() && !isDenial(loop.lastError()))) {
             hasEnded = true;
         } else {
-            RegistrationWaits.awaitDone(startCheck(loops, services), PROBE_WAIT);
+            Tasks.awaitDone(startCheck(loops, services), PROBE_WAIT);
         }
         return !hasEnded;
     }
@@ -103,7 +104,7 @@ public final class LockOut {
     }
 
     private static boolean isRegistrationDenied(LeaseLoop loop) {
-        RegistrationWaits.awaitDone(loop.whenFirstResult(), MAX_REGISTRATION_WAIT);
+        Tasks.awaitDone(loop.whenFirstResult(), MAX_REGISTRATION_WAIT);
         return isDenial(loop.lastError());
     }
 

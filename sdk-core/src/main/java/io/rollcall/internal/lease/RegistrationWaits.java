@@ -8,7 +8,6 @@ import io.rollcall.registry.RegistryException.Kind;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
@@ -35,24 +34,6 @@ final class RegistrationWaits {
             }
             Throwable cause = e.getCause() == null ? e : e.getCause();
             throw new IllegalStateException(cause.getMessage(), cause);
-        }
-    }
-
-    /**
-     * Waits until {@code future} is done, and returns false if {@code timeout} elapses first. On an interrupt, returns
-     * true and keeps the interrupt flag set.
-     */
-    static boolean awaitDone(Future<?> future, Duration timeout) {
-        try {
-            future.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
-            return true;
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            return true;
-        } catch (ExecutionException e) {
-            return true;
-        } catch (TimeoutException e) {
-            return false;
         }
     }
 

@@ -1,8 +1,8 @@
 package io.rollcall.internal.runtime;
 
+import io.rollcall.loadbalancer.internal.concurrent.Tasks;
 import java.time.Duration;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
@@ -16,14 +16,15 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Closing {
     private final AtomicReference<@Nullable Thread> closingThread = new AtomicReference<>();
-    private final CountDownLatch closed = new CountDownLatch(1);
+    /** A wait for a {@code CompletableFuture} could run other tasks of the caller's {@code ForkJoinPool}. */
+    private final FutureTask<?> closed = new FutureTask<>(() -> {}, true);
 
     public void runOnce(Runnable action, Duration timeout) {
         if (closingThread.get() == null) {
             startClosing(action);
         }
         if (closingThread.get() != Thread.currentThread()) {
-            awaitClosed(timeout);
+            Tasks.awaitDone(closed, timeout);
         }
     }
 
@@ -36,25 +37,16 @@ public final class Closing {
             try {
                 action.run();
             } finally {
-                closed.countDown();
+                closed.run();
             }
         };
-        Thread thread = new Thread(task, "rollcall-close");
-        thread.setDaemon(false);
+        Thread thread = Thread.ofPlatform().daemon(false).name("rollcall-close").unstarted(task);
         if (closingThread.compareAndSet(null, thread)) {
             try {
                 thread.start();
             } catch (OutOfMemoryError e) { // No thread can be created, so close on the current thread.
                 task.run();
             }
-        }
-    }
-
-    private void awaitClosed(Duration timeout) {
-        try {
-            boolean ignored = closed.await(timeout.toNanos(), TimeUnit.NANOSECONDS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
         }
     }
 }

@@ -3,11 +3,17 @@ package io.rollcall.loadbalancer.internal.concurrent;
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
 import java.time.Duration;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 
-/** Keeps background work going after errors, such as a moment without memory or threads. This class is stateless. */
+/**
+ * Keeps background work going after errors, such as a moment without memory or threads, and waits for such work. This
+ * class is stateless.
+ */
 public final class Tasks {
     private Tasks() {}
 
@@ -38,5 +44,33 @@ public final class Tasks {
         ScheduledTask scheduledTask = new ScheduledTask();
         scheduledTask.start(timer, delay, task);
         return scheduledTask;
+    }
+
+    /**
+     * Waits until {@code future} is done, and returns false if {@code timeout} elapses first. On an interrupt, returns
+     * true and keeps the interrupt flag set.
+     */
+    public static boolean awaitDone(Future<?> future, Duration timeout) {
+        try {
+            future.get(timeout.toNanos(), NANOSECONDS);
+            return true;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return true;
+        } catch (ExecutionException e) {
+            return true;
+        } catch (TimeoutException e) {
+            return false;
+        }
+    }
+
+    /** Returns whether {@code executor} terminates in time. On an interrupt, returns false and keeps the flag set. */
+    public static boolean awaitTermination(ExecutorService executor, Duration timeout) {
+        try {
+            return executor.awaitTermination(timeout.toNanos(), NANOSECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return false;
+        }
     }
 }

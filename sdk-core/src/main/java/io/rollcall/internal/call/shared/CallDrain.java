@@ -6,9 +6,6 @@ import io.rollcall.time.TimeSource;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 
 /**
  * Waits for outgoing calls to complete during shutdown. The wait ends only after 200 ms without any running call. A
@@ -45,14 +42,8 @@ public final class CallDrain {
 
     /** Blocks until no call has run for 200 ms. Returns false if calls outlast {@code timeout}. */
     public boolean await(Duration timeout) {
-        try {
-            return whenDrained(timeout).get(timeout.plusSeconds(1).toNanos(), TimeUnit.NANOSECONDS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            return false;
-        } catch (ExecutionException | TimeoutException e) { // The scheduler is not running.
-            return false;
-        }
+        Tasks.awaitDone(whenDrained(timeout), timeout.plusSeconds(1)); // The scheduler may not be running.
+        return result.getNow(false);
     }
 
     /**

@@ -1,4 +1,4 @@
-package io.rollcall.internal.event;
+package io.rollcall.internal.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,5 +1,6 @@
-package io.rollcall.internal.event;
+package io.rollcall.internal.runtime;
 
+import io.rollcall.loadbalancer.internal.concurrent.Tasks;
 import java.time.Duration;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -11,7 +12,7 @@ import java.util.concurrent.TimeUnit;
  * Writes log lines in order, for threads that must not block. A log can block, for example if nobody reads a
  * container's output. The thread starts with the first line and exits when it is idle. This class is thread-safe.
  */
-public final class LogThread implements Executor, AutoCloseable {
+final class LogThread implements Executor, AutoCloseable {
     static final int MAX_WAITING_LINES = 1_000;
 
     private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(3);
@@ -19,7 +20,7 @@ public final class LogThread implements Executor, AutoCloseable {
 
     private final ThreadPoolExecutor executor;
 
-    public LogThread(ThreadFactory threads) {
+    LogThread(ThreadFactory threads) {
         executor = new ThreadPoolExecutor(
                 0,
                 1,
@@ -47,10 +48,6 @@ public final class LogThread implements Executor, AutoCloseable {
     @Override
     public void close() {
         executor.shutdown();
-        try {
-            boolean ignored = executor.awaitTermination(CLOSE_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        Tasks.awaitTermination(executor, CLOSE_TIMEOUT);
     }
 }
