@@ -4,16 +4,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.grpc.Attributes;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
+import io.grpc.ClientStreamTracer;
 import io.grpc.ConnectivityState;
+import io.grpc.Deadline;
 import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
 import io.grpc.ServerBuilder;
 import io.grpc.Status;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import io.grpc.protobuf.services.HealthStatusManager;
 import io.grpc.stub.ClientCalls;
 import io.rollcall.loadbalancer.policy.Locality;
+import io.rollcall.loadbalancer.policy.OutlierDetection;
 import io.rollcall.loadbalancer.policy.ServicePolicy;
 import io.rollcall.loadbalancer.policy.SlowStart;
 import io.rollcall.loadbalancer.route.Route;
@@ -31,6 +36,7 @@ import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -83,21 +89,22 @@ class ConnectingTest {
         });
     }
 
+    /** Checks that the call is sent at once, because no response is certain to arrive within a short timeout. */
     @Test
-    @Tag("extended")
-    void callWithShortTimeoutUsesConnectionThatHasJustBecomeReady() throws IOException {
-        addServer("working", "a", ServingStatus.SERVING);
-        addStalledInstances(1, "a");
-        setPolicy(ServicePolicy.builder().strategy("round-robin").slowStart(SlowStart.disabled()));
+    void callWithShortTimeoutUsesConnectionThatHasJustBecomeReady() throws Exception {
+        addServer("busy", "busy", ServingStatus.SERVING);
+        addStalledInstances(1, "idle");
 
-        await().atMost(LONG_TIMEOUT).untilAsserted(() -> {
-            for (int channels = 0; channels < 5; channels++) {
-                Channel channel = fleet.channel();
-                assertThat(IntStream.range(0, 3))
-                        .map(i -> outcomeOf(startCall(channel, Duration.ofMillis(80))))
-                        .containsOnly("working");
-            }
-        });
+        for (int channels = 0; channels < 5; channels++) { // In a cold JVM, the first connection is no longer new.
+            ManagedChannel channel = fleet.channel();
+            setPolicy(ServicePolicy.builder().require(Subset.zone("busy")));
+            ChatStream.open(channel).sendAndReceive("hello");
+            setPolicy(ServicePolicy.builder()
+                    .slowStart(SlowStart.disabled())
+                    .outlierDetection(OutlierDetection.disabled()));
+
+            assertThat(isSentAtOnce(channel, Duration.ofMillis(80))).isTrue();
+        }
     }
 
     @Test
@@ -377,6 +384,33 @@ class ConnectingTest {
 
     private static Future<String> startCall(Channel channel, CallOptions options) {
         return ClientCalls.futureUnaryCall(channel.newCall(GreeterServer.GREET, options), "hello");
+    }
+
+    /** Returns whether a call gets a ready connection as it starts. No part of its timeout passes before that. */
+    private static boolean isSentAtOnce(Channel channel, Duration timeout) {
+        Deadline.Ticker stoppedClock = new Deadline.Ticker() {
+            @Override
+            public long nanoTime() {
+                return 0;
+            }
+        };
+        AtomicBoolean isSent = new AtomicBoolean();
+        ClientStreamTracer.Factory tracers = new ClientStreamTracer.Factory() {
+            @Override
+            public ClientStreamTracer newClientStreamTracer(ClientStreamTracer.StreamInfo info, Metadata headers) {
+                return new ClientStreamTracer() {
+                    @Override
+                    public void streamCreated(Attributes transport, Metadata sentHeaders) {
+                        isSent.set(true);
+                    }
+                };
+            }
+        };
+        CallOptions options = CallOptions.DEFAULT
+                .withDeadline(Deadline.after(timeout.toNanos(), TimeUnit.NANOSECONDS, stoppedClock))
+                .withStreamTracerFactory(tracers);
+        startCall(channel, options).cancel(true);
+        return isSent.get();
     }
 
     /** Returns the name of the server, or the status code of the failure. */
