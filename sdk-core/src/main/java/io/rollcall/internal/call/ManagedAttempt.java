@@ -3,6 +3,7 @@ package io.rollcall.internal.call;
 import io.rollcall.call.CallAttempt;
 import io.rollcall.loadbalancer.Selection;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 
 /** An attempt with the additional operations that Rollcall's own integrations need. Implementations are thread-safe. */
 public interface ManagedAttempt extends CallAttempt {
@@ -39,6 +40,9 @@ public interface ManagedAttempt extends CallAttempt {
     /** Probes whether this attempt's instance accepts no connection. */
     CompletableFuture<Boolean> isSilent();
 
-    /** Probes whether the call has a retry left, and another instance that accepts a connection. */
-    CompletableFuture<Boolean> canMove();
+    /**
+     * Probes another instance if the call has a retry left. If that instance accepts a connection, reserves it for the
+     * retry, and calls {@code abort}, which returns whether it has ended this attempt.
+     */
+    CompletableFuture<?> moveIfPossible(BooleanSupplier abort);
 }

@@ -8,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 import io.rollcall.DiscoveredService;
 import io.rollcall.Rollcall;
 import io.rollcall.http.ServiceCallException;
+import io.rollcall.loadbalancer.policy.RetryPolicy;
 import io.rollcall.loadbalancer.policy.ServicePolicy;
 import io.rollcall.mock.instance.RegistrationRequest;
 import io.rollcall.spring.testing.Fleet;
@@ -139,6 +140,25 @@ class BlockingLibrariesTest {
         TestedClient client = usesApache ? restClient(new HttpComponentsClientHttpRequestFactory()) : restTemplate();
 
         assertThat(List.of(client.post(service, body), client.post(service, body)))
+                .extracting(Reply::status)
+                .containsOnly(200);
+        assertThat(users.requests()).isEqualTo(2);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    @EnabledOnOs(OS.LINUX)
+    void postMovesToTheInstanceThatHasAcceptedTheProbe(boolean usesApache) throws Exception {
+        register(openSilentPort().getLocalPort());
+        register(openSilentPort().getLocalPort());
+        users.add("1.0.0");
+        RetryPolicy oneRetry = RetryPolicy.builder().attempts(2).build();
+        configure(
+                3,
+                ServicePolicy.builder().strategy("round-robin").retry(oneRetry).timeout(Duration.ofSeconds(20)));
+        TestedClient client = usesApache ? restClient(new HttpComponentsClientHttpRequestFactory()) : restTemplate();
+
+        assertThat(List.of(client.post(service, "order"), client.post(service, "order")))
                 .extracting(Reply::status)
                 .containsOnly(200);
         assertThat(users.requests()).isEqualTo(2);
