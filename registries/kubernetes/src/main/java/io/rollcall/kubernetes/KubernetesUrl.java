@@ -26,16 +26,13 @@ record KubernetesUrl(
         @Nullable String selector,
         @Nullable String port,
         @Nullable Boolean prefersHttps) {
+    private static final Set<String> PARAMETERS = Set.of("context", "namespace", "port", "prefer-https", "selector");
+
     /**
      * The URL syntax. The default port is 8001 ({@code kubectl proxy}) without TLS, and 6443 (the API server) with TLS.
      */
-    static final RegistryUrl.Form FORM = new RegistryUrl.Form(
-            "Kubernetes",
-            "kubernetes",
-            8001,
-            6443,
-            Set.of("context", "namespace", "port", "prefer-https", "selector"),
-            false);
+    static final RegistryUrl.Form FORM =
+            new RegistryUrl.Form("Kubernetes", "kubernetes", 8001, 6443, PARAMETERS, false);
 
     /** Matches valid namespace and service names (RFC 1123). */
     static final Pattern NAME = Pattern.compile("[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?");

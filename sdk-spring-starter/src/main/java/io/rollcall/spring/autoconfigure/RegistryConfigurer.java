@@ -2,12 +2,12 @@ package io.rollcall.spring.autoconfigure;
 
 import io.rollcall.InternalRollcall;
 import io.rollcall.RollcallBuilder;
+import io.rollcall.spring.InvalidSettingException;
 import io.rollcall.spring.RollcallConnectionDetails;
 import io.rollcall.spring.RollcallProperties;
 import io.rollcall.spring.internal.config.ConnectionConfigurer;
 import io.rollcall.spring.internal.dev.DevRegistry;
 import io.rollcall.spring.internal.migration.OldClientDefaults;
-import io.rollcall.spring.internal.migration.OldSettings;
 import io.rollcall.spring.internal.migration.OldSettingsPropertySource;
 import io.rollcall.spring.internal.migration.UntranslatedClient;
 import java.net.InetAddress;
@@ -48,25 +48,29 @@ record RegistryConfigurer(
             // The details also override the customizers, so that a test never registers in the real registry.
             ConnectionConfigurer.apply(connection, builder);
         } else {
-            applyProperties(builder, () -> {
-                customizers.accept(builder);
-                applyDefaultRegistry(builder);
-            });
+            applyProperties(builder, customizers);
             completeMigration(builder);
         }
     }
 
-    private void applyProperties(RollcallBuilder builder, Runnable laterSettings) {
+    private void applyProperties(RollcallBuilder builder, Consumer<RollcallBuilder> customizers) {
         if (!isDevRegistryForced()) {
             OldSettingsPropertySource.check(environment, properties.migration().ignore());
         }
-        ConnectionConfigurer.apply(
-                properties,
-                environment,
-                bundles.getIfUnique(),
-                url -> UntranslatedClient.completeUrl(OldSettings.of(environment), url),
-                builder,
-                laterSettings);
+        ConnectionConfigurer.apply(properties, environment, oldDefaults::completeUrl, builder);
+        InvalidSettingException tlsFailure = null;
+        try {
+            ConnectionConfigurer.applyTls(properties.tls(), bundles.getIfUnique(), builder);
+        } catch (InvalidSettingException e) {
+            tlsFailure = e;
+        }
+        customizers.accept(builder);
+        applyDefaultRegistry(builder);
+        // The training run of an image build has no secrets, and replaces the registry with a list.
+        List<String> urls = InternalRollcall.settings(builder).registryUrls();
+        if (tlsFailure != null && (urls.isEmpty() || !urls.stream().allMatch(url -> url.matches("(static|file):.*")))) {
+            throw tlsFailure;
+        }
     }
 
     private void applyDefaultRegistry(RollcallBuilder builder) {

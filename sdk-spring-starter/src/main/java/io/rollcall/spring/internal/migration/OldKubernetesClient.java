@@ -118,16 +118,16 @@ final class OldKubernetesClient extends UntranslatedClient {
     }
 
     /**
-     * The old client took the port {@code https} before {@code http}. Keys for ConfigMaps, Secrets or leader election
-     * do not show that the application used that client, and it may not trust the certificates at that port.
+     * Returns {@code url} with the old client's choice of the port {@code https} before {@code http}. Keys for
+     * ConfigMaps, Secrets or leader election do not show that the application used that client, and it may not trust
+     * the certificates at that port.
      */
-    @Override
-    String addParameters(OldSettings settings, String url) {
+    static String completeUrl(OldSettings settings, String url) {
         boolean usedHttps = Stream.of("discovery", "loadbalancer", "client")
                         .anyMatch(key -> settings.isSet(PREFIX + key))
                 && settings.getBoolean(DISCOVERY + "enabled", true)
                 && settings.getString(DISCOVERY + "primary-port-name", "https").equalsIgnoreCase("https");
-        if (!usedHttps || hasParameter(url, "prefer-https")) {
+        if (!url.startsWith("kubernetes") || !usedHttps || hasParameter(url, "prefer-https")) {
             return url;
         }
         // The parameter comes first, because Spring may have cut this URL at a comma in its selector.

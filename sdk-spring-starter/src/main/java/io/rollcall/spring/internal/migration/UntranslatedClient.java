@@ -29,15 +29,6 @@ public abstract class UntranslatedClient {
         createReport(environment, urls).check(ignoredKeys);
     }
 
-    /** Returns {@code url} with the parameters that keep the choices of its registry's old client. */
-    public static String completeUrl(OldSettings settings, String url) {
-        return all().stream()
-                .filter(client -> url.startsWith(client.scheme()))
-                .findFirst()
-                .map(client -> client.addParameters(settings, url))
-                .orElse(url);
-    }
-
     static MigrationReport createReport(ConfigurableEnvironment environment, List<String> urls) {
         OldSettings settings = OldSettings.of(environment);
         MigrationReport report = new MigrationReport(settings);
@@ -71,10 +62,6 @@ public abstract class UntranslatedClient {
     abstract List<String> harmlessKeys();
 
     abstract void checkUrl(OldSettings settings, String url, MigrationReport report);
-
-    String addParameters(OldSettings settings, String url) {
-        return url;
-    }
 
     /** Reports the settings that had an effect only inside a Kubernetes cluster. */
     void checkPod(ConfigurableEnvironment environment, String url, MigrationReport report) {}

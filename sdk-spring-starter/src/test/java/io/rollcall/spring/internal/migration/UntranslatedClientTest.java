@@ -56,7 +56,7 @@ class UntranslatedClientTest {
         MockEnvironment environment = new MockEnvironment();
         TestPropertyValues.of("spring.cloud.kubernetes." + setting).applyTo(environment);
 
-        assertThat(UntranslatedClient.completeUrl(OldSettings.of(environment), url))
+        assertThat(OldKubernetesClient.completeUrl(OldSettings.of(environment), url))
                 .isEqualTo(expectedUrl);
     }
 
