@@ -6,8 +6,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.net.http.HttpClient.Version;
 import java.net.http.HttpHeaders;
 import java.net.http.HttpResponse.ResponseInfo;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.function.BiConsumer;
+import okhttp3.Headers;
 import okhttp3.Protocol;
 import okhttp3.Response;
 
@@ -30,14 +35,20 @@ public record JdkResponseInfo(Response response) implements ResponseInfo {
     }
 
     static HttpHeaders headersOf(Response response) {
-        return HttpHeaders.of(headerMap(response), (name, value) -> true);
+        Map<String, List<String>> headers = new HashMap<>();
+        forEachHeader(
+                response,
+                (name, value) ->
+                        headers.computeIfAbsent(name, _ -> new ArrayList<>()).add(value));
+        return HttpHeaders.of(headers, (name, value) -> true);
     }
 
-    /** Returns the headers as the JDK's client reads them: with lowercase names, and with values in ISO-8859-1. */
-    public static Map<String, List<String>> headerMap(Response response) {
-        Map<String, List<String>> headers = response.headers().toMultimap();
-        headers.values().forEach(values -> values.replaceAll(JdkResponseInfo::asLatin1));
-        return headers;
+    /** Passes on the headers as the JDK's client reads them: with lowercase names, and with values in ISO-8859-1. */
+    public static void forEachHeader(Response response, BiConsumer<String, String> action) {
+        Headers headers = response.headers();
+        for (int i = 0; i < headers.size(); i++) {
+            action.accept(headers.name(i).toLowerCase(Locale.ROOT), asLatin1(headers.value(i)));
+        }
     }
 
     /** Undoes OkHttp's decoding as UTF-8. If the bytes were not valid UTF-8, they cannot be restored. */

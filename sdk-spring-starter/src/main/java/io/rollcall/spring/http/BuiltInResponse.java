@@ -6,7 +6,7 @@ import java.io.InputStream;
 import java.io.PushbackInputStream;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.InflaterInputStream;
@@ -29,6 +29,11 @@ final class BuiltInResponse implements ClientHttpResponse {
     /** The encodings that are requested and decoded. */
     static final List<String> ENCODINGS = HttpSettings.decompressesResponses() ? List.of("gzip", "deflate") : List.of();
 
+    /** If a controller passes these headers on, HTTP/2 clients reject its response. */
+    private static final Set<String> CONNECTION_HEADERS = Set.of("connection", "keep-alive", "transfer-encoding");
+
+    private static final Set<String> ENCODING_HEADERS = Set.of("content-encoding", "content-length");
+
     private final int status;
     private final HttpHeaders headers;
     private final String encoding;
@@ -36,21 +41,16 @@ final class BuiltInResponse implements ClientHttpResponse {
     private volatile @Nullable InputStream decodedBody;
 
     BuiltInResponse(Call call, Response response) {
-        Map<String, List<String>> headerMap = JdkResponseInfo.headerMap(response);
+        List<String> encodings = response.headers(HttpHeaders.CONTENT_ENCODING);
         this.status = response.code();
-        this.encoding = headerMap
-                .getOrDefault(HttpHeaders.CONTENT_ENCODING, List.of(""))
-                .get(0)
-                .toLowerCase(Locale.ROOT);
-        if (ENCODINGS.contains(encoding)) {
-            headerMap.remove(HttpHeaders.CONTENT_ENCODING);
-            headerMap.remove(HttpHeaders.CONTENT_LENGTH);
-        }
-        // These describe the connection. If a controller passes them on, HTTP/2 clients reject its response.
-        List.of(HttpHeaders.CONNECTION, "Keep-Alive", HttpHeaders.TRANSFER_ENCODING)
-                .forEach(headerMap::remove);
+        this.encoding = encodings.isEmpty() ? "" : encodings.getFirst().toLowerCase(Locale.ROOT);
+        boolean isDecoded = ENCODINGS.contains(encoding);
         HttpHeaders httpHeaders = new HttpHeaders();
-        headerMap.forEach(httpHeaders::addAll);
+        JdkResponseInfo.forEachHeader(response, (name, value) -> {
+            if (!CONNECTION_HEADERS.contains(name) && !(isDecoded && ENCODING_HEADERS.contains(name))) {
+                httpHeaders.add(name, value);
+            }
+        });
         this.headers = HttpHeaders.readOnlyHttpHeaders(httpHeaders);
         this.rawBody = new RawBody(call, response.body().source());
     }
