@@ -10,7 +10,7 @@
 
   <artifactId>boot-4.1-actuator</artifactId>
   <description>
-    A gateway with Actuator and Prometheus that measures its own calls, for ./rollcall measure clients.
+    A gateway with Actuator and Prometheus that measures its own calls, for ./rollcall measure first-calls.
   </description>
 
   <dependencyManagement>

@@ -1,6 +1,5 @@
 package com.example.gateway;
 
-import io.rollcall.spring.http.RollcallBalanced;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -22,17 +21,11 @@ class CallController {
 
     private final Map<String, Supplier<String>> clients;
 
-    CallController(
-            @LoadBalanced RestClient.Builder rest,
-            @RollcallBalanced RestClient.Builder builtIn,
-            @LoadBalanced WebClient.Builder web,
-            FeignUsers feign) {
+    CallController(@LoadBalanced RestClient.Builder rest, @LoadBalanced WebClient.Builder web, FeignUsers feign) {
         RestClient restClient = rest.build();
-        RestClient builtInClient = builtIn.build();
         WebClient webClient = web.build();
         this.clients = Map.of(
                 "RestClient", () -> restClient.get().uri(URL).retrieve().body(String.class),
-                "built-in", () -> builtInClient.get().uri(URL).retrieve().body(String.class),
                 "WebClient", () -> webClient.get().uri(URL).retrieve().bodyToMono(String.class).block(),
                 "Feign", feign::user);
     }

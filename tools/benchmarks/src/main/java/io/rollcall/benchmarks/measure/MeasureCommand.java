@@ -16,8 +16,8 @@ import picocli.CommandLine.Option;
         name = "measure",
         description = {
             "Measures the cost of the SDK and of the registry; exits with 1 if a result misses its limit.",
-            "Experiments: clients, calls, latency, propagation, heap, heartbeats, background, eureka-deltas, start,"
-                    + " start-cloud, restart, failover, grpc."
+            "Experiments: clients, first-calls, load-balanced, calls, latency, propagation, heap, heartbeats, background,"
+                    + " eureka-deltas, start, start-cloud, restart, failover, grpc."
         },
         subcommands = OverloadCommand.class,
         mixinStandardHelpOptions = true)
@@ -25,7 +25,9 @@ public final class MeasureCommand extends ExperimentsCommand {
     private static final Map<String, Experiment> EXPERIMENTS = new LinkedHashMap<>();
 
     static {
-        EXPERIMENTS.put("clients", new SpringClientCosts().andThen(new SpringClients()));
+        EXPERIMENTS.put("clients", new ClientCosts(3));
+        EXPERIMENTS.put("first-calls", new SpringClientCosts());
+        EXPERIMENTS.put("load-balanced", new SpringClients());
         EXPERIMENTS.put("calls", new BalancedCalls(false).andThen(new LargeServices()));
         EXPERIMENTS.put("latency", new CallLatency());
         EXPERIMENTS.put("propagation", new Propagation());
@@ -45,12 +47,10 @@ public final class MeasureCommand extends ExperimentsCommand {
         super(EXPERIMENTS);
     }
 
-    @Option(
-            names = "--quick",
-            description = "Shorten the experiment calls, and run the experiment clients without its load test.")
+    @Option(names = "--quick", description = "Shorten the experiments clients and calls.")
     void setQuickRun(boolean quickRun) {
         if (quickRun) {
-            EXPERIMENTS.put("clients", new SpringClientCosts());
+            EXPERIMENTS.put("clients", new ClientCosts(1));
             EXPERIMENTS.put("calls", new BalancedCalls(true));
         }
     }

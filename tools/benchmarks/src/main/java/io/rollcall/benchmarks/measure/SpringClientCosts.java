@@ -104,12 +104,12 @@ final class SpringClientCosts implements Experiment {
         values.add(reported("cold call, all threads: CPU", cost.allThreads.cpuNanos() / 1e6, "ms")
                 .withBaseline(springCost.allThreads.cpuNanos() / 1e6));
         for (String client : CLIENTS) {
-            progress.accept("clients: first calls with " + client);
+            progress.accept("first-calls: first calls with " + client);
             values.addAll(new Comparison(client, spring.measureFirstCalls(client), rollcall.measureFirstCalls(client))
                     .summarize());
         }
         for (String client : CLIENTS) {
-            progress.accept("clients: later calls with " + client);
+            progress.accept("first-calls: later calls with " + client);
             values.add(
                     reported(client + ", allocation that Spring adds to a call", spring.measureAddedKb(client), "KB"));
             values.add(MeasuredValue.atMost(

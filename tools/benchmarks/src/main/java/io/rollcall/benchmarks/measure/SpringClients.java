@@ -4,6 +4,7 @@ import static io.rollcall.benchmarks.experiment.MeasuredValue.reported;
 
 import io.rollcall.benchmarks.experiment.Experiment;
 import io.rollcall.benchmarks.experiment.MeasuredValue;
+import io.rollcall.benchmarks.machine.ProcessUsage;
 import io.rollcall.benchmarks.machine.Samples;
 import io.rollcall.benchmarks.machine.TemporaryFolder;
 import io.rollcall.benchmarks.machine.Workers;
@@ -29,21 +30,17 @@ import tools.jackson.databind.json.JsonMapper;
 /**
  * Compares Spring Cloud LoadBalancer with Rollcall for complete calls through Spring's HTTP clients.
  *
- * <p>Each load balancer runs in its own process of the same application, so both use the same HTTP libraries, except
- * for Rollcall's built-in client. The two processes take turns making calls. The called instances run in the
- * benchmark's process. JIT compilation varies between runs, so the experiment is repeated with a second pair of
- * processes. A turn has a fixed number of calls instead of a fixed duration, so that the JIT compiler can finish even
- * on a busy machine.
+ * <p>Each load balancer runs in its own process of the same application, so both use the same HTTP libraries. The two
+ * processes take turns making calls. The called instances run in the benchmark's process. JIT compilation varies
+ * between runs, so the experiment is repeated with a second pair of processes. A turn has a fixed number of calls
+ * instead of a fixed duration, so that the JIT compiler can finish even on a busy machine.
  */
 final class SpringClients implements Experiment {
     private static final int PAIRS = 2;
     private static final int TURNS = 3;
     private static final int INSTANCES = 3;
     private static final int CALLERS = 8;
-    /**
-     * The number of warm-up calls per caller. 2,000 calls would be too few, because the JIT compiler still uses a third
-     * of the CPU time at that point.
-     */
+    /** The number of warm-up calls per caller. After 2,000 calls, much code is not yet compiled. */
     private static final int WARM_UP_CALLS = 7_000;
     /**
      * The number of calls per caller in each measurement. With only 1,000 calls, a single garbage collection would
@@ -69,10 +66,6 @@ final class SpringClients implements Experiment {
 
     private enum Client {
         REST_CLIENT("RestClient"),
-        /**
-         * The {@code @RollcallBalanced} RestClient. Its baseline is Spring Cloud's RestClient over the JDK's client.
-         */
-        BUILT_IN("built-in"),
         WEB_CLIENT("WebClient"),
         FEIGN("Feign"),
         GATEWAY("gateway");
@@ -94,7 +87,7 @@ final class SpringClients implements Experiment {
     /**
      * The measurements of several turns.
      *
-     * @param cpu the application's CPU time per call, with one sample per turn
+     * @param cpu the application's CPU time per call apart from the JIT compiler, with one sample per turn
      * @param instancesCpu the instances' CPU time per call, with one sample per turn
      * @param latencies the latencies of all calls
      * @param means the mean latency of each turn
@@ -131,7 +124,7 @@ final class SpringClients implements Experiment {
                                 turn > 0 ? measurements : new HashMap<>(),
                                 false);
                     }
-                    progress.accept("clients: processes " + pair + " of " + PAIRS);
+                    progress.accept("load-balanced: processes " + pair + " of " + PAIRS);
                     if (pair == PAIRS) {
                         for (int i = 0; i < INSTANCES; i++) {
                             users.instance(i).latency(i == 0 ? SLOW_LATENCY : LATENCY);
@@ -159,7 +152,7 @@ final class SpringClients implements Experiment {
     private static SpringProcess start(Path folder, List<String> options) throws IOException {
         List<String> arguments = new ArrayList<>(options);
         arguments.add("--eureka.client.enabled=false");
-        return SpringProcess.start(folder, SpringProcess.GATEWAY_JAR, arguments);
+        return SpringProcess.start(folder, List.of(ProcessUsage.JVM_OPTION), SpringProcess.GATEWAY_JAR, arguments);
     }
 
     /** Runs each HTTP client with Spring Cloud LoadBalancer, and then with Rollcall. */
@@ -169,7 +162,7 @@ final class SpringClients implements Experiment {
             for (Balancer balancer : Balancer.values()) {
                 measureCalls(
                         applications.get(balancer.ordinal()),
-                        client == Client.BUILT_IN && balancer == Balancer.SPRING ? Client.REST_CLIENT : client,
+                        client,
                         count,
                         calls.computeIfAbsent(new Setup(client, balancer, slow), setup -> new Calls()));
             }
@@ -180,7 +173,7 @@ final class SpringClients implements Experiment {
         String url = "http://127.0.0.1:" + application.awaitPort();
         Samples latencies = new Samples();
         Consumption initialUsage = Consumption.snapshot();
-        Duration initialCpu = application.cpuTime();
+        ProcessUsage initialCpu = ProcessUsage.of(application.process());
         Workers.run(CALLERS, caller -> {
             if (client == Client.GATEWAY) {
                 for (int i = 0; i < count; i++) {
@@ -195,7 +188,7 @@ final class SpringClients implements Experiment {
             }
         });
         int callCount = latencies.count();
-        calls.cpu.add(application.cpuTime().minus(initialCpu).toNanos() / callCount);
+        calls.cpu.add(ProcessUsage.of(application.process()).since(initialCpu).cpuNanos() / callCount);
         calls.instancesCpu.add(Consumption.snapshot().since(initialUsage).nanos(Owner.REGISTRY) / callCount);
         calls.means.add(latencies.sum() / callCount);
         calls.latencies.add(latencies);
