@@ -81,6 +81,19 @@ class MembersOnSocketsTest {
     }
 
     @Test
+    void leavesClusterBeforeJvmExits() {
+        RegistryBackend seed = startSeed("");
+        seed.services();
+        RegistryBackend exitingMember = member("gossip://127.0.0.1:" + port);
+        await().ignoreExceptions().until(() -> exitingMember.register(ORDERS) != null);
+        await().until(() -> orders(seed).equals(List.of(ORDERS)));
+
+        exitingMember.prepareForExit();
+
+        await().until(() -> orders(seed).isEmpty());
+    }
+
+    @Test
     void keepsGossipingWhileListenerHangs() {
         RegistryBackend seed = startSeed("");
         seed.register(ORDERS);
