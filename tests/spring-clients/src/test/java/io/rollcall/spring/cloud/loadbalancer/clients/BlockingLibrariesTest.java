@@ -1,6 +1,7 @@
 package io.rollcall.spring.cloud.loadbalancer.clients;
 
 import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
@@ -28,6 +29,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.FutureTask;
@@ -67,7 +69,7 @@ class BlockingLibrariesTest {
     private final BalancedApps apps;
     private final String service = "users-library-" + SERVICE_COUNTER.incrementAndGet();
 
-    private final List<Closeable> sockets = new ArrayList<>();
+    private final List<Closeable> sockets = new CopyOnWriteArrayList<>();
     private final List<DisposableServer> servers = new ArrayList<>();
 
     private final HttpClient jdkClient =
@@ -136,7 +138,14 @@ class BlockingLibrariesTest {
     void postMovesFromHostThatIsDown(boolean usesApache, String body) throws Exception {
         register(openSilentPort().getLocalPort());
         users.add("1.0.0");
-        configure(2, ServicePolicy.builder().strategy("round-robin").timeout(AWAIT_TIMEOUT));
+        RetryPolicy withoutBudget =
+                RetryPolicy.builder().budget(0).minPerSecond(0).build();
+        configure(
+                2,
+                ServicePolicy.builder()
+                        .strategy("round-robin")
+                        .retry(withoutBudget)
+                        .timeout(AWAIT_TIMEOUT));
         TestedClient client = usesApache ? restClient(new HttpComponentsClientHttpRequestFactory()) : restTemplate();
 
         assertThat(List.of(client.post(service, body), client.post(service, body)))
@@ -175,6 +184,28 @@ class BlockingLibrariesTest {
         assertTimesOut(usesApache ? restClient(new HttpComponentsClientHttpRequestFactory()) : restTemplate());
 
         assertThat(apps.attempts(ClientKind.FEIGN, service)).hasSizeLessThan(2);
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void restTemplateWaitsForBusyTargetOfRedirect() throws Exception {
+        ServerSocket target = openSilentPort();
+        HttpInstance instance = users.add("1.0.0", exchange -> {
+            exchange.getResponseHeaders().set("Location", "http://127.0.0.1:" + target.getLocalPort() + "/file");
+            HttpInstance.sendResponse(exchange, 302, "");
+        });
+        configure(1, ServicePolicy.builder().retry(RetryPolicy.disabled()).timeout(AWAIT_TIMEOUT));
+        start(() -> {
+            await().until(() -> !instance.requests().isEmpty());
+            Thread.sleep(2_500); // Longer than the connect timeout for an instance.
+            while (true) {
+                Socket socket = target.accept();
+                socket.getOutputStream().write("HTTP/1.1 200 OK\r\nContent-Length: 0\r\n\r\n".getBytes(UTF_8));
+                sockets.add(socket);
+            }
+        });
+
+        assertThat(restTemplate().get(service).status()).isEqualTo(200);
     }
 
     /** Linux does not reply to a new connection while the accept queue is full. */
