@@ -16,7 +16,7 @@ import java.util.List;
 /** A whole Spring Boot application that calls the {@link Services} on request. */
 record CallerApplication(SpringProcess process, int port) implements AutoCloseable {
     private static final String JAR = "tests/spring-apps/boot-4.2-caller/target/app.jar";
-    private static final int VIRTUAL_THREADS = 20;
+    private static final int VIRTUAL_THREADS = 10;
 
     /** The CPU time in microseconds and the wake-ups of other threads, both per call. */
     record Cost(double cpuMicros, double wakeUps) {}
@@ -34,12 +34,13 @@ record CallerApplication(SpringProcess process, int port) implements AutoCloseab
      *
      * @param library the HTTP library, as Spring Boot names it
      */
-    static CallerApplication withSpringCloud(Services services, Path folder, String library)
+    static CallerApplication withSpringCloud(Services services, Path folder, String library, String... settings)
             throws IOException, GeneralSecurityException, InterruptedException {
         List<String> options = new ArrayList<>(List.of(
                 "--spring.profiles.active=spring-cloud",
                 "--rollcall.enabled=false",
                 "--spring.http.clients.imperative.factory=" + library));
+        options.addAll(List.of(settings));
         for (Service service : Service.values()) {
             List<String> urls = services.instanceUrls(service);
             for (int i = 0; i < urls.size(); i++) {

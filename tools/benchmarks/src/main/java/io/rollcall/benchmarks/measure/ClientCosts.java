@@ -27,7 +27,7 @@ import java.util.stream.Stream;
  * RestClient} on Spring Cloud. That client gets the JDK's HTTP client by default, and Apache's with Eureka's starter.
  *
  * <p>Three applications take turns. The JIT compiler's results vary between processes, so the rows with a limit are the
- * median of three sets of processes. The other rows run in the last set.
+ * median of three sets of processes. The other rows run once.
  */
 final class ClientCosts implements Experiment {
     private static final int INSTANCES = 3;
@@ -42,6 +42,9 @@ final class ClientCosts implements Experiment {
     private static final Workload PAUSED_GET = Workload.get("with pauses", CLEARTEXT, Style.PAUSES, 1_500);
     private static final Workload PAUSED_POST = Workload.post("with pauses", CLEARTEXT, Style.PAUSES, 1_500);
 
+    private static final Workload VIRTUAL_GET =
+            Workload.get("on virtual threads", CLEARTEXT, Style.VIRTUAL_THREADS, 9_000);
+
     private static final Map<String, Double> MAX_RATIOS = Map.of(
             "GET in a loop, against the JDK's client", 0.45,
             "POST in a loop, against the JDK's client", 0.25,
@@ -51,7 +54,6 @@ final class ClientCosts implements Experiment {
             "POST in a loop, against Apache's", 1.2);
 
     private static final List<Workload> OTHER_WORKLOADS = List.of(
-            Workload.get("on virtual threads", CLEARTEXT, Style.VIRTUAL_THREADS, 5_000),
             Workload.get("in a served request", CLEARTEXT, Style.SERVED_REQUESTS, 3_000),
             Workload.get("with TLS", TLS, Style.LOOP, 4_000),
             Workload.get("with HTTP/2", HTTP_2, Style.LOOP, 4_000),
@@ -73,22 +75,22 @@ final class ClientCosts implements Experiment {
             Path folder = temporary.path();
             for (int run = 1; run <= runs; run++) {
                 progress.accept("clients: run " + run + " of " + runs);
-                try (CallerApplication rollcall = CallerApplication.withRollcall(services, folder);
-                        CallerApplication jdk = CallerApplication.withSpringCloud(services, folder, "jdk");
-                        CallerApplication apache =
-                                CallerApplication.withSpringCloud(services, folder, "http-components")) {
-                    Comparison comparison = new Comparison(rollcall, jdk, apache);
+                try (Comparison comparison = Comparison.start(services, folder)) {
                     values.addAll(comparison.measure(List.of(GET, POST), FIRST_WARM_UP_TURNS));
                     values.addAll(comparison.measure(List.of(PAUSED_GET, PAUSED_POST), 0));
                     if (run == runs) {
-                        progress.accept("clients: other threads, protocols and sizes");
+                        progress.accept("clients: other protocols and sizes");
                         values.addAll(comparison.measure(OTHER_WORKLOADS, LATER_WARM_UP_TURNS));
                         progress.accept("clients: beside open calls");
-                        values.addAll(new QuickCalls(services).compare(rollcall, jdk));
+                        values.addAll(new QuickCalls(services).compare(comparison.rollcall, comparison.jdk));
                     }
                 }
             }
-            values = new ArrayList<>(takeMedians(values));
+            progress.accept("clients: virtual threads and wake-ups");
+            try (Comparison comparison = Comparison.start(services, folder, "--spring.threads.virtual.enabled=true")) {
+                values.addAll(comparison.measure(List.of(VIRTUAL_GET), FIRST_WARM_UP_TURNS));
+            }
+            values = takeMedians(values);
             values.add(measureWakeUps(services, folder, "without", "0"));
             values.add(measureWakeUps(services, folder, "with", "30s"));
         }
@@ -118,8 +120,16 @@ final class ClientCosts implements Experiment {
         }
     }
 
-    private record Comparison(CallerApplication rollcall, CallerApplication jdk, CallerApplication apache) {
+    private record Comparison(CallerApplication rollcall, CallerApplication jdk, CallerApplication apache)
+            implements AutoCloseable {
         private record Row(String figure, Contender rollcall, Contender spring) {}
+
+        static Comparison start(Services services, Path folder, String... settings) throws Exception {
+            return new Comparison(
+                    CallerApplication.withRollcall(services, folder, settings),
+                    CallerApplication.withSpringCloud(services, folder, "jdk", settings),
+                    CallerApplication.withSpringCloud(services, folder, "http-components", settings));
+        }
 
         List<MeasuredValue> measure(List<Workload> workloads, int warmUpTurns) throws IOException {
             List<Row> rows = new ArrayList<>();
@@ -140,6 +150,11 @@ final class ClientCosts implements Experiment {
                     .map(row ->
                             reported(row.figure, row.rollcall.cpuMicros(), "µs").withBaseline(row.spring.cpuMicros()))
                     .toList();
+        }
+
+        @Override
+        public void close() {
+            List.of(rollcall, jdk, apache).forEach(CallerApplication::close);
         }
     }
 }
