@@ -96,8 +96,8 @@ public final class LockOut {
             hasEnded = true;
         } else if (!hasLogged.getAndSet(true)) {
             LOG.warn(
-                    "The readiness probe fails, because {} denies this process all access, including to {}. Next: correct"
-                            + " its credentials or permissions.",
+                    "The readiness probe fails, because {} denies this application's registrations and its reads of"
+                            + " {}. Next: correct its credentials or permissions.",
                     readRegistries,
                     services);
         }

@@ -38,7 +38,7 @@ record ServiceList(long revision, List<String> services, Map<String, ServiceView
         }
         // Other keys may hold anchors, so they are a mistake only if somebody looks them up as a service.
         for (String key : document.propertyNames()) {
-            InvalidEntry entry = new InvalidEntry(key, "it is outside of services (expected: indented below that key)");
+            InvalidEntry entry = new InvalidEntry(key, "(outside of services; expected: indented below that key)");
             newViews.computeIfAbsent(key, service -> updateView(view(service), List.of(), List.of(entry)));
         }
         for (String previousService : views.keySet()) {
