@@ -176,7 +176,7 @@ final class Fleet implements AutoCloseable {
         });
     }
 
-    /** Starts another caller, which has no stored lists and gets no traffic. */
+    /** Starts another caller, which has no stored lists and gets no traffic. It may not be ready. */
     Application startCallerWithToken(Path tokenFile) {
         String overrides = """
                 ---
@@ -184,7 +184,7 @@ final class Fleet implements AutoCloseable {
                 rollcall.discovery.snapshot-directory: %s
                 """.formatted(tokenFile, snapshotFolder.resolve("new-caller"));
         Application application = launchWith(overrides, CALLER).get(0);
-        application.finishStartup();
+        application.continueStartup();
         return application;
     }
 

@@ -68,6 +68,9 @@ class IncidentsTest {
     private void failAllCalls() {
         Path tokenFile = TextFiles.write(folder.resolve("new-token"), UNKNOWN_TOKEN);
         Application newCaller = fleet.startCallerWithToken(tokenFile);
+        waitFor("the denial of the new caller")
+                .until(() -> !newCaller.isReady()
+                        && newCaller.output().stream().anyMatch(line -> line.contains("The readiness probe fails")));
         Instant startTime = Instant.now();
         assertThat(newCaller.get("/orders/denied").status()).isEqualTo(500);
         pager.assertNeverPaged();
@@ -80,5 +83,6 @@ class IncidentsTest {
         TextFiles.write(tokenFile, consul.token());
         waitFor("a call of the new caller")
                 .until(() -> newCaller.get("/orders/allowed").status() == 200);
+        waitFor("the readiness of the new caller").until(newCaller::isReady);
     }
 }
