@@ -116,10 +116,10 @@ class SuccessfulCallTest {
         }
     }
 
-    /** Leaves out refused probes, because the shared applications still probe the dead instances of earlier tests. */
+    /** Leaves out failed probes, because the shared applications still probe the dead instances of earlier tests. */
     private static List<String> findExceptions(Callable<?> call) throws Exception {
         return CreatedExceptions.countDuring(call).keySet().stream()
-                .filter(exception -> !exception.startsWith("java.net.ConnectException at " + Probe.class.getName()))
+                .filter(exception -> !exception.contains(" at " + Probe.class.getName()))
                 .toList();
     }
 
