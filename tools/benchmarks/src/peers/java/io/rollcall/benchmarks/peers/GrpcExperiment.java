@@ -21,6 +21,8 @@ import io.rollcall.benchmarks.machine.Workers;
 import io.rollcall.benchmarks.pick.Fleet;
 import io.rollcall.event.RollcallListener;
 import io.rollcall.grpc.RollcallGrpc;
+import io.rollcall.loadbalancer.policy.ServicePolicy;
+import io.rollcall.loadbalancer.policy.SlowStart;
 import io.rollcall.mock.MockRegistry;
 import io.rollcall.model.ServiceInstance;
 import io.rollcall.time.TimeSource;
@@ -177,8 +179,13 @@ public final class GrpcExperiment implements PeerExperiment, InstrumentationList
         return values;
     }
 
-    /** Makes about 200 calls per second while one server is killed, one is drained and one is added. */
+    /**
+     * Makes about 200 calls per second while one server is killed, one is drained and one is added. Slow start is
+     * disabled, because it gives a new server 1 in 400 calls, and its first call would be a matter of chance.
+     */
     private List<MeasuredValue> measureFaults(Rollcall rollcall, String registry) throws Exception {
+        rollcall.service(GreeterProcess.SERVICE)
+                .setPolicy(ServicePolicy.builder().slowStart(SlowStart.disabled()).build());
         AtomicInteger calls = new AtomicInteger();
         AtomicInteger failures = new AtomicInteger();
         AtomicLong addedNanos = new AtomicLong();
