@@ -3,7 +3,9 @@ package com.example.caller;
 import com.example.caller.CallerApplication.Clients;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.Queue;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -17,6 +19,7 @@ import org.springframework.web.client.RestClient;
 @RestController
 class CallController {
     private final Clients clients;
+    private final Queue<Thread> openCalls = new ConcurrentLinkedQueue<>();
 
     /** @param requestBytes the size of a POST's JSON, or 0 for a GET */
     record Call(String url, int requestBytes, boolean javaClient) {}
@@ -61,7 +64,15 @@ class CallController {
     @GetMapping("/open-calls")
     void openCalls(Call call, int count) {
         for (int i = 0; i < count; i++) {
-            Thread.startVirtualThread(() -> call(call));
+            openCalls.add(Thread.startVirtualThread(() -> call(call)));
+        }
+    }
+
+    /** Waits until the open calls have ended. */
+    @GetMapping("/await-calls")
+    void awaitCalls() throws InterruptedException {
+        for (Thread call = openCalls.poll(); call != null; call = openCalls.poll()) {
+            call.join();
         }
     }
 

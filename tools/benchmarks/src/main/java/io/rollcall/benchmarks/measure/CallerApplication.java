@@ -84,6 +84,10 @@ record CallerApplication(SpringProcess process, int port) implements AutoCloseab
         get("/open-calls?" + workload.callQuery("/open") + "&count=" + count);
     }
 
+    void awaitOpenCalls() throws IOException {
+        get("/await-calls");
+    }
+
     private void get(String path) throws IOException {
         try (InputStream body = URI.create("http://" + Services.HOST + ":" + port + path)
                 .toURL()

@@ -32,18 +32,20 @@ import java.util.stream.Stream;
 final class ClientCosts implements Experiment {
     private static final int INSTANCES = 3;
     /** With two cores, the JIT compiler is busy for the first 80,000 calls. */
-    private static final int FIRST_WARM_UP_TURNS = 7;
+    private static final int FIRST_WARM_UP_TURNS = 25;
 
-    private static final int LATER_WARM_UP_TURNS = 3;
+    private static final int LATER_WARM_UP_TURNS = 16;
     private static final double MAX_WAKE_UPS = 0.2;
 
-    private static final Workload GET = Workload.get("in a loop", CLEARTEXT, Style.LOOP, 8_000);
-    private static final Workload POST = Workload.post("in a loop", CLEARTEXT, Style.LOOP, 6_000);
-    private static final Workload PAUSED_GET = Workload.get("with pauses", CLEARTEXT, Style.PAUSES, 1_500);
-    private static final Workload PAUSED_POST = Workload.post("with pauses", CLEARTEXT, Style.PAUSES, 1_500);
+    private static final Workload GET = Workload.get("in a loop", CLEARTEXT, Style.LOOP, 2_000);
+    private static final Workload POST = Workload.post("in a loop", CLEARTEXT, Style.LOOP, 1_500);
+    private static final Workload PAUSED_GET = Workload.get("with pauses", CLEARTEXT, Style.PAUSES, 300);
+    private static final Workload PAUSED_POST = Workload.post("with pauses", CLEARTEXT, Style.PAUSES, 300);
+
+    private static final Workload WAKING_GET = Workload.get("for wake-ups", CLEARTEXT, Style.PAUSES, 1_500);
 
     private static final Workload VIRTUAL_GET =
-            Workload.get("on virtual threads", CLEARTEXT, Style.VIRTUAL_THREADS, 9_000);
+            Workload.get("on virtual threads", CLEARTEXT, Style.VIRTUAL_THREADS, 2_500);
 
     private static final Map<String, Double> MAX_RATIOS = Map.of(
             "GET in a loop, against the JDK's client", 0.45,
@@ -54,12 +56,12 @@ final class ClientCosts implements Experiment {
             "POST in a loop, against Apache's", 1.25);
 
     private static final List<Workload> OTHER_WORKLOADS = List.of(
-            Workload.get("in a served request", CLEARTEXT, Style.SERVED_REQUESTS, 3_000),
-            Workload.get("with TLS", TLS, Style.LOOP, 4_000),
-            Workload.get("with HTTP/2", HTTP_2, Style.LOOP, 4_000),
-            Workload.post("with HTTP/2", HTTP_2, Style.LOOP, 3_000),
-            new Workload("GET of 1 MB", CLEARTEXT, "/large", 0, Style.LOOP, 200),
-            new Workload("POST of 1 MB", CLEARTEXT, "/users", Services.LARGE_BYTES, Style.LOOP, 100));
+            Workload.get("in a served request", CLEARTEXT, Style.SERVED_REQUESTS, 600),
+            Workload.get("with TLS", TLS, Style.LOOP, 800),
+            Workload.get("with HTTP/2", HTTP_2, Style.LOOP, 800),
+            Workload.post("with HTTP/2", HTTP_2, Style.LOOP, 600),
+            new Workload("GET of 1 MB", CLEARTEXT, "/large", 0, Style.LOOP, 40),
+            new Workload("POST of 1 MB", CLEARTEXT, "/users", Services.LARGE_BYTES, Style.LOOP, 15));
 
     private final int runs;
 
@@ -114,8 +116,8 @@ final class ClientCosts implements Experiment {
             throws Exception {
         String setting = "--spring.http.clients.read-timeout=" + readTimeout;
         try (CallerApplication rollcall = CallerApplication.withRollcall(services, folder, setting)) {
-            rollcall.runTurn(PAUSED_GET);
-            double wakeUps = rollcall.runTurn(PAUSED_GET).wakeUps();
+            rollcall.runTurn(WAKING_GET);
+            double wakeUps = rollcall.runTurn(WAKING_GET).wakeUps();
             return MeasuredValue.atMost(MAX_WAKE_UPS, "wake-ups per call, " + label + " socket timeouts", wakeUps, "");
         }
     }

@@ -6,7 +6,8 @@ import java.util.List;
 
 /** One application with one workload, and its measurements. This class is not thread-safe. */
 final class Contender {
-    private static final int MEASURED_TURNS = 3;
+    /** A shared machine's speed can halve from one second to the next, so the turns are many and short. */
+    private static final int MEASURED_TURNS = 16;
 
     private final CallerApplication application;
     private final Workload workload;
