@@ -53,7 +53,7 @@ final class ClientCosts implements Experiment {
             "GET with pauses, against the JDK's client", 0.5,
             "POST with pauses, against the JDK's client", 0.35,
             "GET in a loop, against Apache's", 1.15,
-            "POST in a loop, against Apache's", 1.2);
+            "POST in a loop, against Apache's", 1.25);
 
     private static final List<Workload> OTHER_WORKLOADS = List.of(
             Workload.get("in a served request", CLEARTEXT, Style.SERVED_REQUESTS, 600),
