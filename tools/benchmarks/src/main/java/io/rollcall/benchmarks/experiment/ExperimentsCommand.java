@@ -29,10 +29,11 @@ public abstract class ExperimentsCommand extends MeasuringCommand {
 
     @Override
     public final Integer call() throws Exception {
+        Map<String, Experiment> selection = selectExperiments();
         Machine machine = Machine.startMonitoring();
         List<MeasuredValue> figures = new ArrayList<>();
-        out().printf(FORMAT, "experiment", "figure", "value", "", "floor", "ratio", "limit", "");
-        for (Map.Entry<String, Experiment> experiment : selectExperiments().entrySet()) {
+        out().printf(FORMAT, "experiment", "figure", "value", "", "baseline", "ratio", "limit", "");
+        for (Map.Entry<String, Experiment> experiment : selection.entrySet()) {
             for (MeasuredValue value : experiment.getValue().run(err()::println)) {
                 figures.add(value.withExperiment(experiment.getKey()));
                 out().print(formatRow(value.withExperiment(experiment.getKey())));
