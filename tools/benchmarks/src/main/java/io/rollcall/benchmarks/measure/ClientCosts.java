@@ -52,8 +52,8 @@ final class ClientCosts implements Experiment {
             "POST in a loop, against the JDK's client", 0.25,
             "GET with pauses, against the JDK's client", 0.5,
             "POST with pauses, against the JDK's client", 0.35,
-            "GET in a loop, against Apache's", 1.15,
-            "POST in a loop, against Apache's", 1.25);
+            "GET in a loop, against Apache's", 1.2,
+            "POST in a loop, against Apache's", 1.3);
 
     private static final List<Workload> OTHER_WORKLOADS = List.of(
             Workload.get("in a served request", CLEARTEXT, Style.SERVED_REQUESTS, 600),
