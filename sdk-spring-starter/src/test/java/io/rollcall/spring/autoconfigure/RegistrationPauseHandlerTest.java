@@ -109,6 +109,21 @@ class RegistrationPauseHandlerTest {
         });
     }
 
+    @Test
+    void keepsDrainDuringThePauseThroughRefusal() {
+        app.run(context -> {
+            PauseHandler handler = handler(context, "5.1.0");
+            handler.pause();
+            registration(context).drain();
+
+            AvailabilityChangeEvent.publish(context.getSourceApplicationContext(), ReadinessState.REFUSING_TRAFFIC);
+            handler.resume();
+            AvailabilityChangeEvent.publish(context.getSourceApplicationContext(), ReadinessState.ACCEPTING_TRAFFIC);
+
+            assertThat(status(context)).isEqualTo(DRAINING);
+        });
+    }
+
     private static PauseHandler handler(ApplicationContext context, String version) {
         return new RegistrationPauseHandler(context.getBeanProvider(DefaultRollcallRegistration.class), version);
     }
