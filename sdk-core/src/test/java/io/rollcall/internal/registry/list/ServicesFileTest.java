@@ -180,6 +180,57 @@ class ServicesFileTest {
         });
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "services: {user-service: [{!!merge <<: {port: 8080}, ip: 10.0.0.3, metadata: {version: 1.10}}]}",
+                "services: {user-service: {ip: 10.0.0.3, port: !!int '8080', secure: !!bool 'false', metadata:"
+                        + " {version: !!float 1.10, built: !!timestamp 2026-01-02, lane: !!null '', op: !!value =}}}",
+                "services: {user-service: [!!binary MTAuMC4wLjM6ODA4MD92ZXJzaW9uPTEuMTA=]}",
+                "services: {user-service: !!set {'10.0.0.3:8080?version=1.10': null}}",
+                "services: !!omap [{user-service: !!python/tuple ['10.0.0.3:8080?version=1.10']}]",
+                "!!com.example.Services {services: {user-service: ['10.0.0.3:8080?version=1.10']}}"
+            })
+    void readsTagsThatToolsWrite(String content) throws IOException {
+        write(content);
+
+        assertThat(users().instances()).singleElement().satisfies(instance -> {
+            assertThat(instance.authority()).isEqualTo("10.0.0.3:8080");
+            assertThat(instance.version()).isEqualTo("1.10");
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"!prod", "!!prod", "!Ref stage", "!If [a, b]", "!!binary a", "!!omap [a]"})
+    void rejectsTagThatWouldChangeValue(String env) throws IOException {
+        write(TWO_INSTANCES + "    - {ip: 10.0.0.3, port: 8080, metadata: {env: " + env + " }}");
+
+        assertThatThrownBy(this::users).hasMessageContainingAll("line 5", "(expected: ");
+    }
+
+    /** Most libraries write an alias for each further use of an object. */
+    @Test
+    void readsAliasInEveryEntry() throws IOException {
+        StringBuilder content = new StringBuilder("prod: &id001 {env: prod}\nservices:\n  user-service:\n");
+        for (int port = 1; port <= 500; port++) {
+            content.append("  - {ip: 10.0.0.1, port: ").append(port).append(", metadata: *id001}\n");
+        }
+        write(content.toString());
+
+        assertThat(users().instances()).hasSize(500).allMatch(instance -> "prod".equals(instance.env()));
+    }
+
+    @Test
+    void limitsNestingThroughAliases() throws IOException {
+        StringBuilder chain = new StringBuilder("a0: &a0 [x]\n");
+        for (int i = 1; i < 1_000; i++) {
+            chain.append("a%d: &a%d [*a%d]\n".formatted(i, i, i - 1));
+        }
+        write(chain + TWO_INSTANCES);
+
+        assertThatThrownBy(this::users).hasMessageContaining("nested deeper than 16 levels");
+    }
+
     @Test
     void treatsDeletedEntryAsDeliberateRemoval() throws IOException {
         write(TWO_INSTANCES);
@@ -369,8 +420,9 @@ class ServicesFileTest {
     @Test
     void limitsAliasExpansion() throws IOException {
         StringBuilder bomb = new StringBuilder("a0: &a0 [x, x]\n");
-        for (int i = 1; i < 30; i++) {
-            bomb.append("a%d: &a%d [*a%d, *a%d]\n".formatted(i, i, i - 1, i - 1));
+        for (int i = 1; i < 10; i++) {
+            bomb.append(
+                    "a%d: &a%d [%s]\n".formatted(i, i, "*a%d, ".formatted(i - 1).repeat(10)));
         }
         write(bomb + TWO_INSTANCES);
 
