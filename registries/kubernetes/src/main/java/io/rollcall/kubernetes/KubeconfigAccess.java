@@ -2,12 +2,14 @@ package io.rollcall.kubernetes;
 
 import io.rollcall.kubernetes.Kubeconfig.Entry;
 import io.rollcall.registry.BackendContext;
+import io.rollcall.registry.internal.text.TextFile;
 import io.rollcall.registry.security.Credentials;
 import io.rollcall.registry.security.Tls;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Base64;
 import java.util.List;
+import java.util.Objects;
 import okhttp3.HttpUrl;
 import org.jspecify.annotations.Nullable;
 
@@ -20,6 +22,8 @@ import org.jspecify.annotations.Nullable;
  * @param namespace the namespace of the context, or null
  */
 record KubeconfigAccess(Entry cluster, Entry user, @Nullable String namespace) {
+    private static final String CERTIFICATE = "client-certificate";
+    private static final String KEY = "client-key";
     private static final List<String> UNSUPPORTED_IN_CLUSTER =
             List.of("insecure-skip-tls-verify", "proxy-url", "tls-server-name");
     private static final List<String> UNSUPPORTED_IN_USER = List.of("auth-provider", "username", "as");
@@ -45,7 +49,7 @@ record KubeconfigAccess(Entry cluster, Entry user, @Nullable String namespace) {
     private static void rejectUnsupported(Entry entry, List<String> unsupportedFields) {
         for (String field : unsupportedFields) {
             String text = entry.text(field);
-            if (entry.content().path(field).isContainer() || (text != null && !text.equals("false"))) {
+            if (entry.content().path(field).isContainer() || (text != null && !text.equalsIgnoreCase("false"))) {
                 throw Kubeconfig.invalidConfig("kubeconfig", field + " is not supported", Kubeconfig.PROXY_ADVICE);
             }
         }
@@ -66,7 +70,7 @@ record KubeconfigAccess(Entry cluster, Entry user, @Nullable String namespace) {
     BackendContext applyTo(BackendContext context) {
         BackendContext result =
                 context.credentials() == Credentials.none() ? context.withCredentials(credentials(context)) : context;
-        return context.tls() == null && server().isHttps() ? result.withTls(tls()) : result;
+        return context.tls() == null && server().isHttps() ? result.withTls(tls(result.credentials())) : result;
     }
 
     private Credentials credentials(BackendContext context) {
@@ -85,7 +89,7 @@ record KubeconfigAccess(Entry cluster, Entry user, @Nullable String namespace) {
         return Credentials.token(tokenSource, tokenSource::discardToken);
     }
 
-    private Tls tls() {
+    private Tls tls(Credentials credentials) {
         Tls.Builder tls = Tls.builder();
         Path authority = cluster.file("certificate-authority");
         String authorityData = decodeField(cluster, "certificate-authority-data");
@@ -94,16 +98,35 @@ record KubeconfigAccess(Entry cluster, Entry user, @Nullable String namespace) {
         } else if (authority != null) {
             tls.trust(authority);
         }
-        Path certificate = user.file("client-certificate");
-        Path key = user.file("client-key");
-        String certificateData = decodeField(user, "client-certificate-data");
-        String keyData = decodeField(user, "client-key-data");
-        if (certificateData != null && keyData != null) {
-            tls.identityPem(certificateData, keyData);
-        } else if (certificate != null && key != null) {
-            tls.identity(certificate, key);
-        }
+        addIdentity(tls, credentials);
         return tls.build();
+    }
+
+    /** Files are reread for each connection, unless the other half of the identity is embedded. */
+    private void addIdentity(Tls.Builder tls, Credentials credentials) {
+        Path certificateFile = identityFile(CERTIFICATE);
+        Path keyFile = identityFile(KEY);
+        boolean hasCertificate = certificateFile != null || user.text(CERTIFICATE + "-data") != null;
+        boolean hasKey = keyFile != null || user.text(KEY + "-data") != null;
+        if (certificateFile != null && keyFile != null) {
+            tls.identity(certificateFile, keyFile);
+        } else if (hasCertificate && hasKey) {
+            tls.identityPem(readPem(CERTIFICATE, certificateFile), readPem(KEY, keyFile));
+        } else if (hasCertificate != hasKey && credentials == Credentials.none()) {
+            String missingField = hasKey ? CERTIFICATE : KEY;
+            throw Kubeconfig.invalidConfig(
+                    "kubeconfig", "the user has no " + missingField, "add that field, or " + missingField + "-data");
+        }
+    }
+
+    private @Nullable Path identityFile(String field) {
+        return user.text(field + "-data") == null ? user.file(field) : null;
+    }
+
+    private String readPem(String field, @Nullable Path file) {
+        return file == null
+                ? Objects.requireNonNull(decodeField(user, field + "-data"))
+                : TextFile.read(field, file, Kubeconfig.MAX_BYTES);
     }
 
     private static @Nullable String decodeField(Entry entry, String field) {

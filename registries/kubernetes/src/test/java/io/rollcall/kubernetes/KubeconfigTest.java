@@ -28,6 +28,7 @@ import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
@@ -106,13 +107,40 @@ class KubeconfigTest {
         return Base64.getEncoder().encodeToString(text.getBytes(StandardCharsets.UTF_8));
     }
 
-    @Test
-    void usesEmbeddedCertificate() throws IOException {
+    @ParameterizedTest
+    @CsvSource({"true, true", "true, false", "false, true", "false, false"})
+    void usesCertificateAndKeyFromFieldOrFile(boolean embedsCertificate, boolean embedsKey) throws IOException {
         serve(true);
+        Files.writeString(home.resolve(".kube/me.crt"), USER.certificatePem());
+        Files.writeString(home.resolve(".kube/me.key"), USER.privateKeyPkcs1Pem());
+        String certificate = embedsCertificate
+                ? "client-certificate-data: " + base64(USER.certificatePem())
+                : "client-certificate: me.crt";
+        String key = embedsKey ? "client-key-data: " + base64(USER.privateKeyPkcs1Pem()) : "client-key: me.key";
+        configure("certificate-authority-data: " + base64(AUTHORITY.certificatePem()), certificate + ", " + key);
+
+        assertFindsOrders();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"client-certificate: me.crt, client-key", "client-key: me.key, client-certificate"})
+    void reportsHalfOfIdentityUnlessUserHasToken(String field, String missingField) throws IOException {
+        serve(false);
+        configure("certificate-authority: ca.crt", field);
+        assertThatThrownBy(() -> connect("kubernetes:///")).hasMessageContaining("has no " + missingField);
+
+        configure("certificate-authority: ca.crt", field + ", token: secret");
+        assertFindsOrders();
+    }
+
+    /** Python's libraries write a value of the type bytes as !!binary. */
+    @Test
+    void readsStandardTags() throws IOException {
+        serve(false);
         configure(
-                "certificate-authority-data: " + base64(AUTHORITY.certificatePem()),
-                "client-certificate-data: " + base64(USER.certificatePem()) + ", client-key-data: "
-                        + base64(USER.privateKeyPkcs1Pem()));
+                "certificate-authority-data: !!binary " + base64(base64(AUTHORITY.certificatePem()))
+                        + ", insecure-skip-tls-verify: !!bool False",
+                "!!merge <<: {token: !!str secret}");
 
         assertFindsOrders();
     }
