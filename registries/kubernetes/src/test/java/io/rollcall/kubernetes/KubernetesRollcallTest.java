@@ -1,6 +1,7 @@
 package io.rollcall.kubernetes;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.rollcall.Rollcall;
@@ -13,6 +14,8 @@ import io.rollcall.testing.LongTimeouts;
 import io.rollcall.testing.TwoEndpoints;
 import java.io.IOException;
 import java.net.HttpURLConnection;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
@@ -116,6 +119,31 @@ class KubernetesRollcallTest {
 
             server.reject("shop", 403);
             assertThat(readinessOf(caller)).isEqualTo(200);
+        }
+    }
+
+    @Test
+    void deniedLookupDoesNotKeepPodUnready() {
+        server.reject("tools", 403);
+        try (TcpProxy network = network();
+                Rollcall pod = clientBuilder(network).probes(0).build()) {
+            assertThatThrownBy(() -> pod.service("flags.tools").instances()).hasMessageContaining("403");
+
+            assertThat(readinessOf(pod)).isEqualTo(200);
+        }
+    }
+
+    @Test
+    @Tag("extended")
+    void podIsReadyBeforeReadOfHangingApiServerTimesOut() throws IOException {
+        try (ServerSocket hangingServer = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
+                Rollcall pod = Rollcall.builder()
+                        .registry("kubernetes://127.0.0.1:" + hangingServer.getLocalPort() + "?namespace=shop")
+                        .registryTimeout(Duration.ofMinutes(1))
+                        .prefetch("orders")
+                        .probes(0)
+                        .build()) {
+            await().until(() -> readinessOf(pod) == 200);
         }
     }
 

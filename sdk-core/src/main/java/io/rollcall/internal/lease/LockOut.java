@@ -24,20 +24,22 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Any other result ends the lockout permanently, including an outage, so a process that has been ready is never
  * affected. A process that could register but does not is not affected either. If no registry accepts registrations, as
- * with Kubernetes, only the reads of the watched services count. Only a readiness probe causes a request.
+ * with Kubernetes, only a process that prefetches a service or names its own is affected, because any other lookup may
+ * be optional. Only a readiness probe causes a request.
  *
  * <p><b>Concurrency.</b> This class is thread-safe. At most one check runs at a time, outside the monitor.
  */
 public final class LockOut {
     /** A probe waits this long for a check, which is within the default timeout of Kubernetes. */
     private static final Duration PROBE_WAIT = Duration.ofMillis(800);
-    /** A registry that takes longer to answer the first registration counts as unavailable. */
-    private static final Duration MAX_REGISTRATION_WAIT = Duration.ofSeconds(4);
+    /** A registry that takes longer to answer the first registration, or a read, counts as unavailable. */
+    private static final Duration MAX_RESPONSE_WAIT = Duration.ofSeconds(4);
 
     private static final Logger LOG = LoggerFactory.getLogger(LockOut.class);
 
     private final ProcessRegistrations process;
     private final List<RegistryBackend> readRegistries;
+    private final boolean hasPinnedServices;
     private final Supplier<Set<String>> watchedServices;
     private final Executor executor;
     private final AtomicBoolean hasLogged = new AtomicBoolean();
@@ -46,14 +48,21 @@ public final class LockOut {
     @GuardedBy("this")
     private CompletableFuture<Void> check = CompletableFuture.completedFuture(null);
 
-    /** @param executor runs the checks, which block */
+    /**
+     * Creates the lockout.
+     *
+     * @param hasPinnedServices whether the process prefetches a service or names its own
+     * @param executor runs a check and its current read, which both block
+     */
     public LockOut(
             ProcessRegistrations process,
             List<RegistryBackend> readRegistries,
+            boolean hasPinnedServices,
             Supplier<Set<String>> watchedServices,
             Executor executor) {
         this.process = process;
         this.readRegistries = readRegistries;
+        this.hasPinnedServices = hasPinnedServices;
         this.watchedServices = watchedServices;
         this.executor = executor;
     }
@@ -69,7 +78,7 @@ public final class LockOut {
         List<LeaseLoop> loops = process.leaseLoops();
         Set<String> services = new LinkedHashSet<>(watchedServices.get());
         loops.forEach(loop -> services.add(loop.instance().service()));
-        boolean hasNothingToCheck = process.supportsRegistration() ? loops.isEmpty() : services.isEmpty();
+        boolean hasNothingToCheck = process.supportsRegistration() ? loops.isEmpty() : !hasPinnedServices;
         if (hasNothingToCheck
                 || loops.stream().anyMatch(loop -> loop.whenFirstResult().isDone() && !isDenial(loop.lastError()))) {
             hasEnded = true;
@@ -104,18 +113,17 @@ public final class LockOut {
     }
 
     private static boolean isRegistrationDenied(LeaseLoop loop) {
-        Tasks.awaitDone(loop.whenFirstResult(), MAX_REGISTRATION_WAIT);
+        Tasks.awaitDone(loop.whenFirstResult(), MAX_RESPONSE_WAIT);
         return isDenial(loop.lastError());
     }
 
     private boolean isReadDenied(String service) {
         return readRegistries.stream().allMatch(registry -> {
-            try {
-                registry.fetch(service, null);
-                return false;
-            } catch (RuntimeException e) {
-                return e instanceof RegistryException failure && isDenial(failure);
-            }
+            CompletableFuture<Void> read = CompletableFuture.runAsync(() -> registry.fetch(service, null), executor);
+            Tasks.awaitDone(read, MAX_RESPONSE_WAIT);
+            return read.isCompletedExceptionally()
+                    && read.exceptionNow() instanceof RegistryException failure
+                    && isDenial(failure);
         });
     }
 
