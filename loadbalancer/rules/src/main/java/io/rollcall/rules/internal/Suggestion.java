@@ -27,7 +27,7 @@ public final class Suggestion {
     }
 
     /** Returns the case-insensitive edit distance, in which a swap counts as one edit (optimal string alignment). */
-    private static int distance(String a, String b) {
+    public static int distance(String a, String b) {
         int[][] distances = new int[a.length() + 1][b.length() + 1];
         for (int i = 0; i <= a.length(); i++) {
             for (int j = 0; j <= b.length(); j++) {

@@ -1,5 +1,6 @@
 package io.rollcall.spring.internal.config;
 
+import io.rollcall.rules.internal.Suggestion;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
@@ -15,8 +16,8 @@ import org.springframework.core.env.Environment;
 import org.springframework.core.env.SystemEnvironmentPropertySource;
 
 /**
- * A variable or property that is one typo away from a setting whose loss would drop a restriction or a timeout. A key
- * that a property names in a placeholder is the application's own, and never a near miss.
+ * A variable or property that resembles a setting whose loss would drop a restriction or a timeout. A key that a
+ * property names in a placeholder is the application's own, and never a near miss.
  *
  * @param key the name of the variable or property
  * @param setting the setting that was probably meant
@@ -50,13 +51,23 @@ record NearMiss(String key, ConfigurationPropertyName setting) {
                 .toList();
     }
 
+    /** Returns whether one wrong, missing or extra character, or two swapped ones, make the whole difference. */
+    boolean isOneTypoAway() {
+        return Suggestion.distance(lettersAndDigits(key), lettersAndDigits(setting.toString())) <= 1;
+    }
+
     /**
-     * Returns whether the application may well have chosen this name, such as {@code ROLLCALL_DEFAULT_TIMEOUT}, and
-     * read it in code. That is too unlikely for a restriction.
+     * Returns whether the application may well have chosen this name, such as {@code ROLLCALL_TLS_CA_BUNDLE} or
+     * {@code ROLLCALL_DEFAULT_TIMEOUT}, and read it in code. That is too unlikely for a typo in a restriction.
      */
     boolean mayBeOwnVariable() {
-        return NATURAL_NAME.matcher(key).matches()
-                && !RESTRICTION.matcher(setting.toString()).matches();
+        return !isOneTypoAway()
+                || (NATURAL_NAME.matcher(key).matches()
+                        && !RESTRICTION.matcher(setting.toString()).matches());
+    }
+
+    private static String lettersAndDigits(String name) {
+        return name.replaceAll("\\P{Alnum}", "");
     }
 
     private static boolean isPlaceholder(String key, Environment environment) {
