@@ -73,8 +73,10 @@ class RollcallLoadBalancerInterceptor extends LoadBalancerInterceptor {
     ClientHttpResponse send(
             HttpRequest request, byte[] body, SpringAttempt attempt, ClientHttpRequestExecution execution)
             throws IOException {
-        ClientHttpRequestExecution timedExecution =
-                (finalRequest, bytes) -> AttemptInterrupter.send(attempt, () -> execution.execute(finalRequest, bytes));
+        ClientHttpRequestExecution timedExecution = (finalRequest, bytes) -> {
+            attempt.setOwnRequest(finalRequest.getMethod(), finalRequest.getURI(), () -> true);
+            return AttemptInterrupter.send(attempt, () -> execution.execute(finalRequest, bytes));
+        };
         request.getAttributes().put(ATTEMPT_ATTRIBUTE, attempt);
         try {
             return requestFactory
