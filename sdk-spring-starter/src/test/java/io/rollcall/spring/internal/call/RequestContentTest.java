@@ -79,6 +79,30 @@ class RequestContentTest {
                 .isLessThan(2L * bytes.length);
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void bodyInMemoryIsCopiedOnce(boolean isBuffered) throws IOException {
+        ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+        byte[] bytes = new byte[LIMIT];
+        long allocatedBytes = 0;
+
+        for (int round = 0; round < 2; round++) { // The first round loads classes.
+            long initialBytes = threads.getCurrentThreadAllocatedBytes();
+            CollectingRequest request =
+                    new CollectingRequest(URL, HttpMethod.POST, (_, _) -> new MockClientHttpResponse());
+            if (isBuffered) {
+                request.getBody().write(bytes);
+            } else {
+                request.getHeaders().setContentLength(bytes.length);
+                request.setBody(out -> out.write(bytes));
+            }
+            request.execute().close();
+            allocatedBytes = threads.getCurrentThreadAllocatedBytes() - initialBytes;
+        }
+
+        assertThat(allocatedBytes).isLessThan(bytes.length * 3L / 2);
+    }
+
     @Test
     void interruptDoesNotDestroyTemporaryFile() throws IOException {
         byte[] bytes = randomBytes(2 * LIMIT);

@@ -1,5 +1,7 @@
 package com.example.caller;
 
+import java.lang.management.ManagementFactory;
+import com.sun.management.ThreadMXBean;
 import com.example.caller.CallerApplication.Clients;
 import java.time.Duration;
 import java.util.Collections;
@@ -58,6 +60,13 @@ class CallController {
                 result.get();
             }
         }
+    }
+
+    /** Returns the bytes that all threads have allocated so far. */
+    @GetMapping("/allocated-bytes")
+    String allocatedBytes() {
+        ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+        return Long.toString(threads.getTotalThreadAllocatedBytes());
     }
 
     /** Starts calls that wait for their responses in the background. */

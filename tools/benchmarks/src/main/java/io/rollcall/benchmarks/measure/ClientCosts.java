@@ -42,6 +42,9 @@ final class ClientCosts implements Experiment {
     private static final Workload PAUSED_GET = Workload.get("with pauses", CLEARTEXT, Style.PAUSES, 300);
     private static final Workload PAUSED_POST = Workload.post("with pauses", CLEARTEXT, Style.PAUSES, 300);
 
+    private static final Workload LARGE_POST =
+            new Workload("POST of 1 MB", CLEARTEXT, "/users", Services.LARGE_BYTES, Style.LOOP, 15);
+
     private static final Workload WAKING_GET = Workload.get("for wake-ups", CLEARTEXT, Style.PAUSES, 1_500);
 
     private static final Workload VIRTUAL_GET =
@@ -53,15 +56,16 @@ final class ClientCosts implements Experiment {
             "GET with pauses, against the JDK's client", 0.5,
             "POST with pauses, against the JDK's client", 0.35,
             "GET in a loop, against Apache's", 1.2,
-            "POST in a loop, against Apache's", 1.3);
+            "POST in a loop, against Apache's", 1.3,
+            "POST of 1 MB, against Apache's", 1.0,
+            "POST of 1 MB, allocation against Apache's", 0.55);
 
     private static final List<Workload> OTHER_WORKLOADS = List.of(
             Workload.get("in a served request", CLEARTEXT, Style.SERVED_REQUESTS, 600),
             Workload.get("with TLS", TLS, Style.LOOP, 800),
             Workload.get("with HTTP/2", HTTP_2, Style.LOOP, 800),
             Workload.post("with HTTP/2", HTTP_2, Style.LOOP, 600),
-            new Workload("GET of 1 MB", CLEARTEXT, "/large", 0, Style.LOOP, 40),
-            new Workload("POST of 1 MB", CLEARTEXT, "/users", Services.LARGE_BYTES, Style.LOOP, 15));
+            new Workload("GET of 1 MB", CLEARTEXT, "/large", 0, Style.LOOP, 40));
 
     private final int runs;
 
@@ -80,6 +84,8 @@ final class ClientCosts implements Experiment {
                 try (Comparison comparison = Comparison.start(services, folder)) {
                     values.addAll(comparison.measure(List.of(GET, POST), FIRST_WARM_UP_TURNS));
                     values.addAll(comparison.measure(List.of(PAUSED_GET, PAUSED_POST), 0));
+                    values.addAll(comparison.measure(List.of(LARGE_POST), LATER_WARM_UP_TURNS));
+                    values.add(comparison.measureAllocation(LARGE_POST));
                     if (run == runs) {
                         progress.accept("clients: other protocols and sizes");
                         values.addAll(comparison.measure(OTHER_WORKLOADS, LATER_WARM_UP_TURNS));
@@ -152,6 +158,12 @@ final class ClientCosts implements Experiment {
                     .map(row ->
                             reported(row.figure, row.rollcall.cpuMicros(), "µs").withBaseline(row.spring.cpuMicros()))
                     .toList();
+        }
+
+        MeasuredValue measureAllocation(Workload workload) throws IOException {
+            String figure = workload.label() + ", allocation against Apache's";
+            return reported(figure, rollcall.measureAllocation(workload), "KB")
+                    .withBaseline(apache.measureAllocation(workload));
         }
 
         @Override
