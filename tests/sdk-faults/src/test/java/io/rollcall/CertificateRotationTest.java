@@ -2,7 +2,6 @@ package io.rollcall;
 
 import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.rollcall.loadbalancer.policy.RetryPolicy;
@@ -16,8 +15,6 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.security.cert.CertificateException;
-import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Objects;
 import java.util.Queue;
@@ -28,10 +25,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import javax.net.ssl.KeyManager;
-import javax.net.ssl.SSLContext;
-import javax.net.ssl.TrustManager;
-import javax.net.ssl.X509TrustManager;
 import mockwebserver3.Dispatcher;
 import mockwebserver3.MockResponse;
 import mockwebserver3.MockWebServer;
@@ -82,50 +75,6 @@ class CertificateRotationTest {
             assertThat(failures).isEmpty();
             assertThat(users.getRequestCount()).isEqualTo(okHttpCalls.get() + jdkCalls.get());
             assertThat(List.of(postWithOkHttp(rollcall), postWithJdk(rollcall))).containsOnly("CN=new-orders");
-        }
-    }
-
-    /** A session has the certificates of its first handshake. */
-    @Test
-    void resumesSessionUntilCertificateIsReplaced() throws Exception {
-        writeTrustStore(oldAuthority);
-        writeIdentity("old-orders", oldAuthority);
-        try (MockWebServer users = startServer();
-                Rollcall rollcall = connect(users)) {
-            CountingTrust trust = new CountingTrust(serverCertificates.trustManager(), new AtomicInteger());
-            SSLContext serverContext = SSLContext.getInstance("TLS");
-            serverContext.init(new KeyManager[] {serverCertificates.keyManager()}, new TrustManager[] {trust}, null);
-            users.useHttps(serverContext.getSocketFactory());
-
-            for (int i = 0; i < 5; i++) {
-                assertThat(postWithOkHttp(rollcall)).isEqualTo("CN=old-orders");
-            }
-            assertThat(trust.checks).hasValue(1);
-
-            writeIdentity("new-orders", oldAuthority);
-            assertThat(postWithOkHttp(rollcall)).isEqualTo("CN=new-orders");
-
-            writeTrustStore(newAuthority);
-            assertThatThrownBy(() -> postWithOkHttp(rollcall)).hasStackTraceContaining("PKIX");
-        }
-    }
-
-    /** A server checks the client's certificate only in a full handshake. */
-    private record CountingTrust(X509TrustManager delegate, AtomicInteger checks) implements X509TrustManager {
-        @Override
-        public void checkClientTrusted(X509Certificate[] chain, String authType) throws CertificateException {
-            checks.incrementAndGet();
-            delegate.checkClientTrusted(chain, authType);
-        }
-
-        @Override
-        public void checkServerTrusted(X509Certificate[] chain, String authType) throws CertificateException {
-            delegate.checkServerTrusted(chain, authType);
-        }
-
-        @Override
-        public X509Certificate[] getAcceptedIssuers() {
-            return delegate.getAcceptedIssuers();
         }
     }
 

@@ -12,6 +12,7 @@ import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
+import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509TrustManager;
 import org.jspecify.annotations.Nullable;
@@ -112,8 +113,8 @@ public final class Tls {
 
     /**
      * A builder that creates a {@link Tls} from PEM files. The files are reread for each new connection, so
-     * certificates can be rotated in place. Sessions are resumed until a file changes. If a changed file is invalid,
-     * its last valid content is used. This class is not thread-safe.
+     * certificates can be rotated in place. If a changed file is invalid, its last valid content is used. This class is
+     * not thread-safe.
      *
      * @since 0.1
      */
@@ -173,7 +174,7 @@ public final class Tls {
         public Tls build() {
             Supplier<X509TrustManager> authorities = authorities();
             Supplier<KeyManager[]> identity = identity();
-            return new Tls(new CurrentContext(identity, authorities), authorities.get());
+            return new Tls(() -> newContext(identity.get(), authorities.get()), authorities.get());
         }
 
         private Supplier<X509TrustManager> authorities() {
@@ -210,7 +211,21 @@ public final class Tls {
             }
         }
 
-        static IllegalArgumentException invalidConfig(GeneralSecurityException e) {
+        /**
+         * Creates an SSL context. Each connection gets a new context to prevent TLS session resumption, because a
+         * resumed session would not send a rotated certificate.
+         */
+        private static SSLContext newContext(KeyManager[] identity, X509TrustManager authorities) {
+            try {
+                SSLContext context = SSLContext.getInstance("TLS");
+                context.init(identity, new TrustManager[] {authorities}, null);
+                return context;
+            } catch (GeneralSecurityException e) {
+                throw invalidConfig(e);
+            }
+        }
+
+        private static IllegalArgumentException invalidConfig(GeneralSecurityException e) {
             return new IllegalArgumentException("tls: not usable: " + e.getMessage(), e);
         }
     }

@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -118,6 +119,18 @@ class UnsentApacheRequestTest {
                 post(tokenUrl).close();
                 return next.execute(request, body);
             }));
+        }
+    }
+
+    @Test
+    void patchMovesIfItsInterceptorSendsItAsPost() throws Exception {
+        addBusyAndHealthyInstance();
+        TestedClient client = clientWithLaterInterceptor(
+                sharedFactory, (request, _, _) -> post(request.getURI().toString()));
+
+        for (int i = 0; i < 2; i++) {
+            assertThat(client.send("PATCH", service, "/", Map.of(), null).status())
+                    .isEqualTo(200);
         }
     }
 
