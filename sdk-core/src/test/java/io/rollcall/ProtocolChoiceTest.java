@@ -3,6 +3,7 @@ package io.rollcall;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
+import io.rollcall.internal.okhttp.Http1ToInstances;
 import io.rollcall.registry.security.Tls;
 import io.rollcall.testing.Certificate;
 import io.rollcall.testing.LongTimeouts;
@@ -79,6 +80,13 @@ class ProtocolChoiceTest {
                     .isEqualTo(toInstance);
             assertThat(send(client, new Request.Builder().url("https://127.0.0.1:" + server.getPort())))
                     .isEqualTo(toExternalHost);
+        }
+    }
+
+    @Test
+    void builtInClientAsBaseHasNotAskedForProtocols() {
+        try (Rollcall rollcall = builder(server.getPort()).build()) {
+            assertThat(rollcall.httpClient(rollcall.httpClient())).isInstanceOf(Http1ToInstances.class);
         }
     }
 
