@@ -39,15 +39,22 @@ public final class Tls {
     private final Supplier<SSLContext> context;
     private final X509TrustManager trust;
     private final Consumer<SSLSocket> options;
+    /** The current content of the PEM files, or null if the application supplies the context. */
+    private final @Nullable Supplier<?> certificates;
 
     private Tls(Supplier<SSLContext> context, X509TrustManager trust) {
-        this(context, trust, socket -> {});
+        this(context, trust, socket -> {}, null);
     }
 
-    private Tls(Supplier<SSLContext> context, X509TrustManager trust, Consumer<SSLSocket> options) {
+    private Tls(
+            Supplier<SSLContext> context,
+            X509TrustManager trust,
+            Consumer<SSLSocket> options,
+            @Nullable Supplier<?> certificates) {
         this.context = context;
         this.trust = trust;
         this.options = options;
+        this.certificates = certificates;
     }
 
     /**
@@ -57,7 +64,7 @@ public final class Tls {
      */
     @Internal
     public Tls withOptions(Consumer<SSLSocket> options) {
-        return new Tls(context, trust, options);
+        return new Tls(context, trust, options, certificates);
     }
 
     /**
@@ -95,6 +102,17 @@ public final class Tls {
      */
     public SSLSocketFactory socketFactory() {
         return new CurrentTlsSockets(context, options);
+    }
+
+    /**
+     * Returns a socket factory that resumes its own TLS sessions until a PEM file changes, or null if the application's
+     * context keeps the sessions.
+     *
+     * @hidden
+     */
+    @Internal
+    public @Nullable SSLSocketFactory newResumingSocketFactory() {
+        return certificates == null ? null : new CurrentTlsSockets(new CurrentContext(certificates, context), options);
     }
 
     /**
@@ -174,7 +192,11 @@ public final class Tls {
         public Tls build() {
             Supplier<X509TrustManager> authorities = authorities();
             Supplier<KeyManager[]> identity = identity();
-            return new Tls(() -> newContext(identity.get(), authorities.get()), authorities.get());
+            return new Tls(
+                    () -> newContext(identity.get(), authorities.get()),
+                    authorities.get(),
+                    socket -> {},
+                    () -> List.of(List.of(identity.get()), authorities.get()));
         }
 
         private Supplier<X509TrustManager> authorities() {
@@ -212,8 +234,8 @@ public final class Tls {
         }
 
         /**
-         * Creates an SSL context. Each connection gets a new context to prevent TLS session resumption, because a
-         * resumed session would not send a rotated certificate.
+         * Creates an SSL context. A new context has no TLS sessions. A resumed session would not send a rotated
+         * certificate.
          */
         private static SSLContext newContext(KeyManager[] identity, X509TrustManager authorities) {
             try {
