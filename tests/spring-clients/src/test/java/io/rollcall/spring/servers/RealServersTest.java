@@ -128,7 +128,7 @@ class RealServersTest {
         assertThat(post(client, "/", 10)).isEqualTo(200); // With HTTP/2, all further calls would share its connection.
 
         List<Future<Integer>> posts = switch (load) {
-            case MANY_UPLOADS -> startPosts(client, 32, 10, 8_300);
+            case MANY_UPLOADS -> startPosts(client, 32, 30, 8_300);
             case LARGE_UPLOADS -> startPosts(client, 2, 10, 1_000_000);
             case TIMEOUTS_BESIDE_POSTS -> timeOutGetsBesidePosts(client);
         };
