@@ -115,10 +115,6 @@ class ConnectionEndsTest {
             users.addInstance(second.instance("users").id("second").build());
             OkHttpClient client = client(users, testCase.wire());
             assertThat(send(client, Client.OWN, RequestKind.GET)).isEqualTo("200");
-            if (first.endingConnection() == 2) {
-                users.pool().evictAll();
-                assertThat(send(client, Client.OWN, RequestKind.GET)).isEqualTo("200");
-            }
             if (testCase.end() == End.CLOSED) {
                 assertThat(first.closed().await(AWAIT_TIMEOUT.toSeconds(), TimeUnit.SECONDS))
                         .isTrue();
@@ -165,23 +161,17 @@ class ConnectionEndsTest {
     }
 
     private static EndingServer server(TestCase testCase, End end) throws IOException {
-        // The first TLS connection to an instance is opened before Rollcall knows that the instance speaks HTTP/1.1.
-        // That connection is not reused for a second POST, so the test uses the next connection.
-        return EndingServer.start(
-                testCase.wire().isHttp2(),
-                testCase.wire().secure ? certificate : null,
-                end,
-                testCase.wire() == Wire.HTTP_1_TLS ? 2 : 1);
+        return EndingServer.start(testCase.wire().isHttp2(), testCase.wire().secure ? certificate : null, end, 1);
     }
 
     private static OkHttpClient client(TestedService users, Wire wire) {
         List<Protocol> protocols =
                 wire == Wire.HTTP_2_TLS ? List.of(Protocol.HTTP_2, Protocol.HTTP_1_1) : List.of(wire.protocol);
-        return users.client()
+        return users.clients.newBalancedClient(users.client()
                 .newBuilder()
                 .protocols(protocols)
                 .sslSocketFactory(certificate.context().getSocketFactory(), certificate.trust())
-                .build();
+                .build());
     }
 
     /** Returns the response status or the exception, as a string. */
