@@ -45,14 +45,12 @@ public final class EndingServer implements AutoCloseable {
     private final @Nullable Certificate certificate;
     private final boolean http2;
     private final End end;
-    private final int endingConnection;
     private final List<Socket> sockets = new CopyOnWriteArrayList<>();
     private final AtomicInteger requestCount = new AtomicInteger();
     private final CountDownLatch closed = new CountDownLatch(1);
     private final CountDownLatch stopped = new CountDownLatch(1);
 
-    private EndingServer(boolean http2, @Nullable Certificate certificate, End end, int endingConnection)
-            throws IOException {
+    private EndingServer(boolean http2, @Nullable Certificate certificate, End end) throws IOException {
         ServerSocketFactory sockets = certificate == null
                 ? ServerSocketFactory.getDefault()
                 : certificate.context().getServerSocketFactory();
@@ -60,7 +58,6 @@ public final class EndingServer implements AutoCloseable {
         this.certificate = certificate;
         this.http2 = http2;
         this.end = end;
-        this.endingConnection = endingConnection;
         start(this::accept);
     }
 
@@ -69,16 +66,10 @@ public final class EndingServer implements AutoCloseable {
      *
      * @param http2 true for HTTP/2, false for HTTP/1.1
      * @param certificate the TLS certificate, or null for plaintext
-     * @param endingConnection the number of the connection that ends, starting at 1
+     * @param end how the first connection ends
      */
-    public static EndingServer start(boolean http2, @Nullable Certificate certificate, End end, int endingConnection)
-            throws IOException {
-        return new EndingServer(http2, certificate, end, endingConnection);
-    }
-
-    /** Returns the number of the connection that ends. */
-    public int endingConnection() {
-        return endingConnection;
+    public static EndingServer start(boolean http2, @Nullable Certificate certificate, End end) throws IOException {
+        return new EndingServer(http2, certificate, end);
     }
 
     /** Returns a builder for registering this server as an instance. */
@@ -94,7 +85,7 @@ public final class EndingServer implements AutoCloseable {
         return requestCount.get();
     }
 
-    /** Returns a latch that is released when the server has closed the chosen connection. */
+    /** Returns a latch that is released when the server has closed the first connection. */
     public CountDownLatch closed() {
         return closed;
     }
@@ -104,7 +95,7 @@ public final class EndingServer implements AutoCloseable {
             for (int number = 1; ; number++) {
                 Socket socket = server.accept();
                 sockets.add(socket);
-                End behavior = number == endingConnection ? end : End.NONE;
+                End behavior = number == 1 ? end : End.NONE;
                 start(() -> serve(socket, behavior));
             }
         } catch (IOException e) {

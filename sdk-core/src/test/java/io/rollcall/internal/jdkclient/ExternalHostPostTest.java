@@ -93,7 +93,7 @@ class ExternalHostPostTest {
 
     /** Starts a server, and leaves a connection to it in the client's pool. */
     private EndingServer startWithPooledConnection(End end, boolean secure) throws Exception {
-        EndingServer server = EndingServer.start(false, secure ? CERTIFICATE : null, end, 1);
+        EndingServer server = EndingServer.start(false, secure ? CERTIFICATE : null, end);
         post(url(server, secure));
         return server;
     }

@@ -161,7 +161,7 @@ class ConnectionEndsTest {
     }
 
     private static EndingServer server(TestCase testCase, End end) throws IOException {
-        return EndingServer.start(testCase.wire().isHttp2(), testCase.wire().secure ? certificate : null, end, 1);
+        return EndingServer.start(testCase.wire().isHttp2(), testCase.wire().secure ? certificate : null, end);
     }
 
     private static OkHttpClient client(TestedService users, Wire wire) {

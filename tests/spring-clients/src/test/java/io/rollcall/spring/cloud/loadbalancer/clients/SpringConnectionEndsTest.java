@@ -227,7 +227,7 @@ class SpringConnectionEndsTest {
 
     private static EndingServer start(Cell cell) throws Exception {
         boolean http2 = cell.client().isHttp2();
-        return EndingServer.start(http2, http2 ? certificate : null, cell.end(), 1);
+        return EndingServer.start(http2, http2 ? certificate : null, cell.end());
     }
 
     /**
