@@ -2,6 +2,7 @@ package io.rollcall.benchmarks.overload;
 
 import io.rollcall.benchmarks.machine.ServerProcess;
 import java.io.IOException;
+import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -44,6 +45,16 @@ final class Fleet implements AutoCloseable {
     /** Returns the typical CPU time of a call, in milliseconds. */
     double workMillis() throws IOException {
         return Counts.fetch(ports().get(0)).second() / 1e6;
+    }
+
+    /** Gives each instance a new load shedder. */
+    void resetLoadShedders() throws IOException {
+        for (int port : ports()) {
+            URI.create("http://127.0.0.1:" + port + Instance.RESET_PATH)
+                    .toURL()
+                    .openStream()
+                    .close();
+        }
     }
 
     /** Starts an additional instance, which the caller must close. */

@@ -48,16 +48,18 @@ final class Instance {
     static final String MIXED_PATH = "/mixed";
     /** On this path, the instance accepts and queues all requests. */
     static final String QUEUEING_PATH = "/waiting";
+    /** A request for this path replaces the load shedder, so that nothing remains of earlier traffic. */
+    static final String RESET_PATH = "/reset";
 
     private static final int TOO_MANY_REQUESTS = 429;
     private static final double RATE_LIMIT = CAPACITY / 5;
 
     private final TimeSource time = TimeSource.system();
-    private final LoadShedder shedder = new LoadShedder();
     private final Samples cpuTimes = new Samples();
     private final AtomicInteger requestCount = new AtomicInteger();
     private final Work work;
     private final boolean rejectsRequests;
+    private volatile LoadShedder shedder = new LoadShedder();
     private long windowStartNanos = time.nanoTime();
     private int requestsInWindow;
 
@@ -79,6 +81,11 @@ final class Instance {
         if (path.equals(Counts.PATH)) {
             Counts counts = new Counts(requestCount.get(), cpuTimes.count() == 0 ? 0 : cpuTimes.percentile(0.5));
             exchange.getResponseSender().send(counts.toString());
+            return;
+        }
+        if (path.equals(RESET_PATH)) {
+            shedder = new LoadShedder();
+            exchange.endExchange();
             return;
         }
         int count = requestCount.incrementAndGet();

@@ -13,8 +13,10 @@ record Work(int documents) {
     /** The minimum CPU time of a request in a warm JVM, in milliseconds. */
     static final double MIN_CPU_MILLIS = 5;
 
-    private static final double MARGIN = 1.2;
-    private static final int ROUNDS = 40;
+    private static final double MARGIN = 1.3;
+    /** Enough for the JIT compiler to finish, as it does in the instances. */
+    private static final int ROUNDS = 600;
+
     private static final int BATCH_SIZE = 500;
     private static final JsonMapper JSON = JsonMapper.shared();
     private static final String DOCUMENT = JSON.writeValueAsString(
