@@ -12,19 +12,22 @@ final class QueueLimit {
     /** The time that a batch job gets to start its threads. */
     private static final double START_SECONDS = 1;
 
-    /** The greatest length within the first second of a long wait, or 0 if the wait is harmless. */
-    private int initialLength;
+    /** The length that the queue may double, or 0 if its wait is harmless. */
+    private int baseLength;
 
     private double startTime;
 
     /** Records the queue's length, and returns whether it has grown by more than {@code priority} allows. */
     boolean isExceeded(double now, int length, double waitSeconds, Priority priority) {
-        if (initialLength == 0 || length == 0) {
-            initialLength = waitSeconds > HARMLESS_WAIT_SECONDS ? length : 0;
+        if (baseLength == 0 || length == 0) {
+            baseLength = waitSeconds > HARMLESS_WAIT_SECONDS ? length : 0;
             startTime = now;
         } else if (now - startTime < START_SECONDS) {
-            initialLength = Math.max(initialLength, length);
+            baseLength = Math.max(baseLength, length);
+        } else if (length > 2 * baseLength) {
+            // This is an overload. It may have started with a burst, whose length must not remain the base.
+            baseLength = (int) Math.min(baseLength, Math.ceil(length * HARMLESS_WAIT_SECONDS / waitSeconds));
         }
-        return initialLength > 0 && length - initialLength > priority.scaleLimit(initialLength);
+        return baseLength > 0 && length - baseLength > priority.scaleLimit(baseLength);
     }
 }

@@ -24,12 +24,22 @@ class ThreadQueueTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"LOW, 150", "NORMAL, 200", "HIGH, 225", "CRITICAL, 250"})
-    void rejectsOnceLongQueueHasGrown(Priority priority, int maxLength) {
-        serveForTwoSeconds(100, priority);
+    @CsvSource({"LOW, 75", "NORMAL, 100", "HIGH, 113", "CRITICAL, 125"})
+    void keepsWaitShortOnceLongQueueHasDoubled(Priority priority, int maxLength) {
+        serveForTwoSeconds(300, Priority.NORMAL);
+        assertThat(serve(600, Priority.NORMAL)).isTrue();
+        assertThat(serve(601, Priority.NORMAL)).isFalse();
 
-        assertThat(serve(maxLength, priority)).isTrue();
-        assertThat(serve(maxLength + 1, priority)).isFalse();
+        assertThat(serve(maxLength + 5, priority)).isFalse();
+        assertThat(serve(maxLength - 5, priority)).isTrue();
+    }
+
+    @Test
+    void rejectedLowPriorityDoesNotAffectOthers() {
+        serveForTwoSeconds(300, Priority.NORMAL);
+
+        assertThat(serve(500, Priority.LOW)).isFalse();
+        assertThat(serve(500, Priority.NORMAL)).isTrue();
     }
 
     @ParameterizedTest
