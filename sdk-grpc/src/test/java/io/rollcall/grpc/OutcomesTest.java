@@ -118,6 +118,21 @@ class OutcomesTest {
     }
 
     @Test
+    void exceptionInCallersObserverDoesNotCountAgainstInstance() {
+        server.onRequest("stream", response -> response.onNext("first"));
+
+        ClientCalls.asyncServerStreamingCall(
+                channel.newCall(GreeterServer.LIST, CallOptions.DEFAULT), "stream", new NoopObserver() {
+                    @Override
+                    public void onNext(String value) {
+                        throw new IllegalStateException("a bug in the caller");
+                    }
+                });
+
+        awaitOutcome("SUCCESS");
+    }
+
+    @Test
     void closedChannelDoesNotCountAgainstInstance() throws Exception {
         ManagedChannel channelToClose = fleet.channel();
         CountDownLatch requestReceived = new CountDownLatch(1);
@@ -175,7 +190,7 @@ class OutcomesTest {
         await().untilAsserted(() -> assertThat(fleet.outcomes).isEqualTo(List.of("a " + outcome)));
     }
 
-    private static final class NoopObserver implements StreamObserver<String> {
+    private static class NoopObserver implements StreamObserver<String> {
         @Override
         public void onNext(String value) {}
 
