@@ -7,11 +7,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.rollcall.internal.discovery.FakeDiscoveryBackend.FetchRequest;
 import io.rollcall.internal.discovery.FakeDiscoveryBackend.OpenWatch;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class WatchFeedTest {
     private final DiscoveryFixture fixture = new DiscoveryFixture();
@@ -27,6 +30,21 @@ class WatchFeedTest {
         assertThat(registry.openWatches)
                 .singleElement()
                 .satisfies(watch -> assertThat(watch.services).containsExactlyInAnyOrder("orders", "users"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void warnsAboutEndedWatchUnlessProcessExits(boolean isExiting) {
+        fixture.watchService("users");
+        List<Runnable> logLines = new ArrayList<>();
+        fixture.log = logLines::add;
+        if (isExiting) {
+            fixture.discovery.prepareForExit();
+        }
+
+        registry.endWatches();
+
+        assertThat(logLines).hasSize(isExiting ? 0 : 1);
     }
 
     @Test
