@@ -4,9 +4,11 @@ import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static java.util.concurrent.CompletableFuture.runAsync;
 import static java.util.concurrent.CompletableFuture.supplyAsync;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
 import io.rollcall.call.CallRequest;
+import io.rollcall.loadbalancer.policy.ServicePolicy;
 import io.rollcall.mock.MockRegistry;
 import io.rollcall.model.ServiceInstance;
 import io.rollcall.registration.Registration;
@@ -32,6 +34,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests what {@code Rollcall.close()} waits for, and what happens if its caller stops waiting. */
 class ClosingTest {
@@ -107,6 +110,25 @@ class ClosingTest {
         rollcall.close();
 
         assertThat(call).failsWithin(AWAIT_TIMEOUT);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void timeoutEndsCallThatOutlivesClose(boolean isAttemptTimeout) {
+        Rollcall rollcall = connect(Duration.ZERO);
+        Duration timeout = Duration.ofSeconds(2);
+        ServicePolicy.Builder policy = ServicePolicy.builder();
+        rollcall.service("slow").awaitInstances(1, AWAIT_TIMEOUT);
+        rollcall.service("slow")
+                .setPolicy((isAttemptTimeout ? policy.attemptTimeout(timeout) : policy.timeout(timeout)).build());
+        OkHttpClient client = rollcall.httpClient(
+                new OkHttpClient.Builder().readTimeout(Duration.ZERO).build());
+        CompletableFuture<Throwable> failure = supplyAsync(() -> catchThrowable(() -> fetchBody(client)), NEW_THREAD);
+        await().until(() -> slowInstance.requests().size() == 1 || failure.isDone());
+
+        rollcall.close();
+
+        assertThat(failure).succeedsWithin(AWAIT_TIMEOUT.dividedBy(2)).isInstanceOf(IOException.class);
     }
 
     @Test

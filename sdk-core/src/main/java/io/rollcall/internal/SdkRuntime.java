@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param time the clock
  * @param randomness the source of jitter
  * @param scheduler runs short, non-blocking tasks
+ * @param timeouts runs the timeouts of calls, also after {@code scheduler} has been shut down
  * @param io runs blocking requests to the registry
  * @param callbacks runs application code, which may block for a long time
  * @param log writes log lines for threads that must not block
@@ -24,23 +25,24 @@ public record SdkRuntime(
         TimeSource time,
         Randomness randomness,
         ScheduledExecutorService scheduler,
+        ScheduledExecutorService timeouts,
         Executor io,
         Executor callbacks,
         Executor log) {
 
-    /** Creates a runtime that writes log lines on the calling thread. */
+    /** Creates a runtime with one scheduler, which writes log lines on the calling thread. */
     public SdkRuntime(
             TimeSource time,
             Randomness randomness,
             ScheduledExecutorService scheduler,
             Executor io,
             Executor callbacks) {
-        this(time, randomness, scheduler, io, callbacks, Runnable::run);
+        this(time, randomness, scheduler, scheduler, io, callbacks, Runnable::run);
     }
 
     /** Returns a copy that uses {@code executor} for requests to the registry. */
     public SdkRuntime withIo(Executor executor) {
-        return new SdkRuntime(time, randomness, scheduler, executor, callbacks, log);
+        return new SdkRuntime(time, randomness, scheduler, timeouts, executor, callbacks, log);
     }
 
     /**

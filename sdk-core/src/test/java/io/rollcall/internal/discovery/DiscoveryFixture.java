@@ -45,6 +45,9 @@ final class DiscoveryFixture implements AutoCloseable {
     /** Runs blocking tasks. Defaults to the virtual-time scheduler. */
     Executor io;
 
+    /** Writes the log lines. */
+    Executor log = Runnable::run;
+
     /** Runs whenever the cache reads its clock. */
     Runnable onClockRead = () -> {};
 
@@ -84,7 +87,14 @@ final class DiscoveryFixture implements AutoCloseable {
                         service -> new SnapshotFile(directory, service, time, time, time),
                         false,
                         false)),
-                new SdkRuntime(new Clock(), Randomness.seeded(seed), time, task -> io.execute(task), time),
+                new SdkRuntime(
+                        new Clock(),
+                        Randomness.seeded(seed),
+                        time,
+                        time,
+                        task -> io.execute(task),
+                        time,
+                        task -> log.execute(task)),
                 DiscoveryConfig.of(Duration.ofSeconds(30), Duration.ofMillis(50), retention),
                 this::balancer,
                 new Listeners(List.of(new EventRecorder())),

@@ -25,7 +25,7 @@ public final class ScheduledTask {
     void start(ScheduledExecutorService timer, Duration delay, Runnable task) {
         try {
             attempts = timer.scheduleWithFixedDelay(
-                    () -> runAttempt(task), delay.toNanos(), RETRY_DELAY_NANOS, NANOSECONDS);
+                    () -> runAttempt(task), NANOSECONDS.convert(delay), RETRY_DELAY_NANOS, NANOSECONDS);
         } catch (RejectedExecutionException e) {
             return; // See isRejected().
         }
