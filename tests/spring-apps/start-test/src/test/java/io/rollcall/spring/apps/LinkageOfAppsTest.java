@@ -53,6 +53,9 @@ class LinkageOfAppsTest {
                             // Only HTTP service groups use this package, and Spring Boot 3 has no groups.
                             .filteredOn(reference ->
                                     !(module.startsWith("boot-3") && reference.contains("web/service/invoker/")))
+                            // Only Spring Boot 4 has the module that enables the check for Jackson 2.
+                            .filteredOn(reference -> !(module.startsWith("boot-3")
+                                    && reference.matches(".*(JacksonJson|MessageConverters).*")))
                             // This method was added in Resilience4j 2.3. MonotonicClock also works without it.
                             .allMatch(reference -> reference.contains("CircuitBreakerConfig$Builder.clock")));
             if (classPath.getResource("org/springframework/http/client/ClientHttpRequest.class") != null) {
