@@ -14,6 +14,7 @@ import org.springframework.aot.hint.RuntimeHintsRegistrar;
 import org.springframework.aot.hint.predicate.RuntimeHintsPredicates;
 import org.springframework.boot.http.client.InetAddressFilter;
 import org.springframework.core.io.support.SpringFactoriesLoader;
+import org.springframework.http.client.JettyClientHttpRequestFactory;
 import org.springframework.web.client.RestClient;
 import org.springframework.web.reactive.function.client.WebClient;
 
@@ -46,6 +47,12 @@ class RollcallRuntimeHintsTest {
                 .allSatisfy(
                         method -> assertThat(RuntimeHintsPredicates.reflection().onMethodInvocation(method))
                                 .accepts(hints));
+    }
+
+    @Test
+    void coversTheClientOfJettysFactory() {
+        assertThat(RuntimeHintsPredicates.reflection().onFieldAccess(JettyClientHttpRequestFactory.class, "httpClient"))
+                .accepts(hints);
     }
 
     @Test

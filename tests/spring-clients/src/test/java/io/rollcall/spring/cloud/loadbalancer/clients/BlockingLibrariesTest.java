@@ -17,10 +17,8 @@ import io.rollcall.testing.FrozenInstance;
 import io.rollcall.testing.HttpInstance;
 import java.io.Closeable;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
-import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -208,19 +206,10 @@ class BlockingLibrariesTest {
         assertThat(restTemplate().get(service).status()).isEqualTo(200);
     }
 
-    /** Linux does not reply to a new connection while the accept queue is full. */
     private ServerSocket openSilentPort() throws IOException {
-        ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-        sockets.add(server);
-        try {
-            while (true) {
-                Socket socket = new Socket();
-                sockets.add(socket);
-                socket.connect(server.getLocalSocketAddress(), 300);
-            }
-        } catch (SocketTimeoutException _) {
-            return server;
-        }
+        SilentPort port = SilentPort.open();
+        sockets.add(port);
+        return port.server();
     }
 
     @Test
