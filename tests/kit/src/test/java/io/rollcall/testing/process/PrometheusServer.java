@@ -3,6 +3,8 @@ package io.rollcall.testing.process;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -76,6 +78,17 @@ public final class PrometheusServer implements AutoCloseable {
         command.addAll(List.of(arguments));
         Process tool = Processes.start(
                 new ProcessBuilder(command).directory(folder.toFile()).redirectErrorStream(true));
+        String output = new String(tool.getInputStream().readAllBytes(), UTF_8);
+        return tool.waitFor() + " " + output;
+    }
+
+    /** Lints metrics in the text format, and returns the exit code and output of {@code promtool}. */
+    public static String checkMetrics(InputStream metrics) throws IOException, InterruptedException {
+        Process tool = Processes.start(
+                new ProcessBuilder(findProgram("promtool").toString(), "check", "metrics").redirectErrorStream(true));
+        try (OutputStream input = tool.getOutputStream()) {
+            metrics.transferTo(input);
+        }
         String output = new String(tool.getInputStream().readAllBytes(), UTF_8);
         return tool.waitFor() + " " + output;
     }
