@@ -86,6 +86,26 @@ class ProbesTest {
     }
 
     @Test
+    void isReadyFromRegistrationUntilDrainEvenWithoutRegistry() {
+        try (MockRegistry shortLeases =
+                MockRegistry.builder().ttl(ofMillis(1_000)).start()) {
+            rollcall = rollcall(builder -> builder.registry(shortLeases.uri().toString()));
+            assertThat(rollcall.isReady()).isFalse();
+            Registration registration = rollcall.register(orders());
+            await().until(rollcall::isReady);
+
+            shortLeases.stop();
+            await().until(() -> !registration.isUp());
+            assertThat(rollcall.isReady()).isTrue();
+
+            registration.drain();
+            await().until(() -> !rollcall.isReady());
+            shortLeases.restart();
+            registration.close();
+        }
+    }
+
+    @Test
     void staysLiveWhileRegistryAndDatabaseAreDown() {
         rollcall = rollcall(builder -> builder.healthCheck("db", () -> db));
         registry.stop();
