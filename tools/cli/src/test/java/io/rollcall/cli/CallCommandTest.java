@@ -44,6 +44,15 @@ class CallCommandTest {
     }
 
     @Test
+    void namesInstanceWhoseFailuresRetriesHide() {
+        first.stop(0);
+
+        assertThat(call("http://user-service/", "-n", "40")).isZero();
+
+        assertThat(terminal.out()).contains("40 calls, 0 failed", "failed attempts by instance {a=");
+    }
+
+    @Test
     void headersReachTheInstance() {
         assertThat(call("http://user-service/", "-H", "x-user: 7")).isZero();
 
