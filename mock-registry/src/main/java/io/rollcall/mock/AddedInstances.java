@@ -4,12 +4,14 @@ import io.rollcall.mock.instance.RegisteredInstance;
 import io.rollcall.mock.instance.RegisteredStatus;
 import io.rollcall.mock.instance.RegistrationRequest;
 import io.rollcall.mock.internal.check.Require;
+import io.rollcall.mock.internal.routes.OperatorDrains;
 import io.rollcall.mock.internal.store.DrainedInstances;
 import io.rollcall.mock.internal.store.InstanceStore;
 import io.rollcall.mock.internal.store.Origin;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -56,12 +58,31 @@ final class AddedInstances {
 
     /** Starts or stops draining an added instance. Returns false if no such instance was added. */
     boolean setDraining(InstanceStore store, String service, String id, boolean draining) {
-        Optional<RegisteredInstance> addedInstance =
-                ownStatuses.containsKey(new Key(service, id)) ? store.find(service, id) : Optional.empty();
-        addedInstance
-                .map(instance -> draining ? instance.withStatus(RegisteredStatus.DRAINING) : withOwnStatus(instance))
-                .ifPresent(instance -> store.register(RegistrationRequest.from(instance), Origin.HELD));
-        return addedInstance.isPresent();
+        RegisteredStatus ownStatus = ownStatuses.get(new Key(service, id));
+        return ownStatus != null && store.setHeldStatus(service, id, draining ? RegisteredStatus.DRAINING : ownStatus);
+    }
+
+    /** Returns the drains of both the added and the registered instances in {@code store}. */
+    OperatorDrains drainsOf(InstanceStore store) {
+        return new OperatorDrains() {
+            @Override
+            public boolean setDraining(String service, String id, boolean draining) {
+                DrainedInstances drains = store.drains();
+                return AddedInstances.this.setDraining(store, service, id, draining)
+                        || (draining ? drains.drain(service, id) : drains.resume(service, id));
+            }
+
+            @Override
+            public Set<DrainedInstances.Instance> all() {
+                Set<DrainedInstances.Instance> all =
+                        new HashSet<>(store.drains().all());
+                listIn(store).stream()
+                        .filter(instance -> instance.status() == RegisteredStatus.DRAINING)
+                        .forEach(instance ->
+                                all.add(new DrainedInstances.Instance(instance.serviceName(), instance.id())));
+                return all;
+            }
+        };
     }
 
     private RegisteredInstance withOwnStatus(RegisteredInstance instance) {

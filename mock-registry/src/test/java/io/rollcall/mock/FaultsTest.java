@@ -304,15 +304,20 @@ class FaultsTest {
     }
 
     @Test
-    void stopsWhileRequestsHang() {
-        Fault fault = faults.on(INSTANCES).hang().untilCleared();
-        CompletableFuture<HttpResponse<String>> response =
-                http.sendAsync(request(ORDERS).build(), BodyHandlers.ofString());
-        await().until(() -> fault.hits() == 1);
+    void doesNotWaitForHangingRequestToStop() {
+        try (MockRegistry patientRegistry =
+                MockRegistry.builder().stopTimeout(Duration.ofHours(1)).start()) {
+            Fault fault = patientRegistry.faults().on(SERVICES).hang().untilCleared();
+            CompletableFuture<HttpResponse<String>> response = http.sendAsync(
+                    HttpRequest.newBuilder(patientRegistry.uri().resolve("/services"))
+                            .build(),
+                    BodyHandlers.ofString());
+            await().until(() -> fault.hits() == 1);
 
-        registry.stop();
+            patientRegistry.stop();
 
-        await().until(response::isCompletedExceptionally);
+            await().until(response::isDone);
+        }
     }
 
     @Test

@@ -103,7 +103,7 @@ public record StoreAccess(
 
     private void applyLoseLeaseFault(String service, String id) {
         if (fault == FaultEffect.Kind.LOSE_LEASE) {
-            store.expire(service, id);
+            store.expire(service, id, "lost its lease through an injected fault");
         }
     }
 

@@ -58,6 +58,10 @@ public final class ActiveFault implements Fault {
         return spec.effect().kind() == FaultEffect.Kind.HANG && !cleared.get();
     }
 
+    boolean holdsRequests() {
+        return !hangingRequests.isEmpty();
+    }
+
     /** Registers a hanging request, whose connection is closed when the fault is cleared. */
     public void addHanging(Runnable close) {
         hangingRequests.add(close);
@@ -97,7 +101,7 @@ public final class ActiveFault implements Fault {
         closeHanging();
     }
 
-    private void closeHanging() {
+    void closeHanging() {
         for (Runnable close : new ArrayList<>(hangingRequests)) {
             if (hangingRequests.remove(close)) {
                 close.run();

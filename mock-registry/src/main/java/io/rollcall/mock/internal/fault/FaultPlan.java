@@ -99,6 +99,18 @@ public final class FaultPlan implements Faults {
         return List.copyOf(activeFaults);
     }
 
+    /** Returns the active faults, and those that have ended but still hold a request. */
+    public synchronized List<Fault> clearable() {
+        List<Fault> clearableFaults = new ArrayList<>(freezes);
+        faults.stream().filter(fault -> fault.active() || fault.holdsRequests()).forEach(clearableFaults::add);
+        return clearableFaults;
+    }
+
+    /** Closes the connections of the hanging requests, but keeps the faults. */
+    public void endHangingRequests() {
+        faults.forEach(ActiveFault::closeHanging);
+    }
+
     @Override
     public synchronized void clear() {
         List<ActiveFault> oldFaults = faults;

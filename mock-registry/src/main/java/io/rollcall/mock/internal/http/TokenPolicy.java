@@ -21,6 +21,7 @@ public final class TokenPolicy {
     /** The paths in this set need no token because they reveal no registrations. The web UI prompts for the token. */
     private static final Set<String> PUBLIC_PATHS = Set.of("/", "/openapi.yaml", "/healthz", "/readyz");
 
+    private static final Pattern PAGE_FILE = Pattern.compile("/page/files/[a-z-]+\\.(js|css)");
     private static final Pattern NACOS_LOGIN = Pattern.compile("/nacos/v[123]/auth/(users?/)?login/?");
     private static final HttpString CONSUL_TOKEN_HEADER = new HttpString("X-Consul-Token");
 
@@ -46,7 +47,9 @@ public final class TokenPolicy {
     }
 
     private static boolean isPublic(String path) {
-        return PUBLIC_PATHS.contains(path) || NACOS_LOGIN.matcher(path).matches();
+        return PUBLIC_PATHS.contains(path)
+                || PAGE_FILE.matcher(path).matches()
+                || NACOS_LOGIN.matcher(path).matches();
     }
 
     private boolean hasToken(HttpServerExchange exchange) {

@@ -6,10 +6,11 @@ import io.rollcall.mock.request.RegistryRequest;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.Deque;
-import java.util.Iterator;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.SequencedSet;
 import java.util.stream.Stream;
 
 /**
@@ -30,10 +31,21 @@ public final class RequestJournal {
     /** The memory overhead of one name: the string object, its array header and the reference. */
     private static final int NAME_BYTES = 56;
 
+    private static final int MAX_LISTED = 100;
+    /** A larger entry, such as a batch of heartbeats, is not kept longer if it fails. */
+    private static final int MAX_FAILURE_BYTES = 2_048;
+
     private final RegistryClock clock;
     private final int maxRequests;
     private final Deque<Entry> entries = new ArrayDeque<>();
+    /** The latest failed requests, which a busy registry's heartbeats would otherwise displace within seconds. */
+    private final SequencedSet<Entry> failures = new LinkedHashSet<>();
+
     private long bytes;
+    private long lastNumber;
+
+    /** A request with the number of its arrival. */
+    public record ListedRequest(long number, RecordedRequest request) {}
 
     /**
      * Creates an empty journal.
@@ -55,6 +67,7 @@ public final class RequestJournal {
     }
 
     private synchronized void add(Entry entry) {
+        entry.number = ++lastNumber;
         entries.addLast(entry);
         bytes += entry.bytes;
         while (entries.size() > maxRequests || bytes > MAX_BYTES) {
@@ -67,18 +80,27 @@ public final class RequestJournal {
         return entries.stream().map(Entry::toRecordedRequest).toList();
     }
 
-    /** Returns up to {@code maxCount} recent requests, newest first. */
-    public synchronized List<RecordedRequest> newest(int maxCount) {
-        List<RecordedRequest> requests = new ArrayList<>();
-        for (Iterator<Entry> iterator = entries.descendingIterator();
-                iterator.hasNext() && requests.size() < maxCount; ) {
-            requests.add(iterator.next().toRecordedRequest());
+    private synchronized void addFailure(Entry entry) {
+        if (maxRequests > 0
+                && entry.bytes <= MAX_FAILURE_BYTES
+                && failures.add(entry)
+                && failures.size() > MAX_LISTED) {
+            failures.removeFirst();
         }
-        return requests;
+    }
+
+    /** Returns the newest 100 requests and the newest 100 failed ones, newest first. */
+    public synchronized List<ListedRequest> listed() {
+        return Stream.concat(entries.reversed().stream().limit(MAX_LISTED), failures.stream())
+                .distinct()
+                .sorted(Comparator.comparingLong(entry -> -entry.number))
+                .map(entry -> new ListedRequest(entry.number, entry.toRecordedRequest()))
+                .toList();
     }
 
     public synchronized void clear() {
         entries.clear();
+        failures.clear();
         bytes = 0;
     }
 
@@ -88,6 +110,7 @@ public final class RequestJournal {
         private final int bytes;
         private final long receivedMillis = clock.millis();
         private final long receivedNanos = clock.nanos();
+        private long number;
         private volatile long durationNanos = -1;
         private volatile int status;
         private volatile String fault = "";
@@ -102,6 +125,7 @@ public final class RequestJournal {
 
         public void recordFault(String description) {
             fault = description;
+            addFailure(this);
         }
 
         /** Records the status of a response that is about to be sent. */
@@ -112,6 +136,9 @@ public final class RequestJournal {
         public void recordEnd(int statusCode) {
             status = statusCode;
             durationNanos = clock.nanos() - receivedNanos;
+            if (statusCode == 0 || statusCode >= 400) {
+                addFailure(this);
+            }
         }
 
         private RecordedRequest toRecordedRequest() {

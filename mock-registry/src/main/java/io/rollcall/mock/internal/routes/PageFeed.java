@@ -176,11 +176,13 @@ final class PageFeed implements EventCallback {
         return changedSnapshots;
     }
 
-    private List<RawValue> serializeLists(List<Snapshot> changedSnapshots) {
-        List<RawValue> lists = new ArrayList<>();
+    private List<PageState.InstanceList> serializeLists(List<Snapshot> changedSnapshots) {
+        List<PageState.InstanceList> lists = new ArrayList<>();
         for (Snapshot snapshot : changedSnapshots) {
-            lists.add(new RawValue(
-                    StandardCharsets.UTF_8.decode(writer.snapshot(snapshot)).toString()));
+            RawValue json = new RawValue(
+                    StandardCharsets.UTF_8.decode(writer.snapshot(snapshot)).toString());
+            lists.add(
+                    new PageState.InstanceList(json, search.findIds(snapshot), store.heldIds(snapshot.serviceName())));
             sentRevisions.put(snapshot.serviceName(), snapshot.revision());
         }
         return lists;

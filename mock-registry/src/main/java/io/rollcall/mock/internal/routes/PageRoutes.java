@@ -52,9 +52,9 @@ final class PageRoutes {
     static final String STATE_PATH = "/page/state";
 
     private static final int MAX_OPEN_PAGES = 16;
-    private static final int MAX_LISTED_REQUESTS = 100;
 
     private final InstanceStore store;
+    private final OperatorDrains drains;
     private final LeaseConfig leases;
     private final JsonWriter writer;
     private final Responder responder;
@@ -70,6 +70,7 @@ final class PageRoutes {
     /** @param controlsEnabled whether the web UI may modify the registry and read the request journal */
     PageRoutes(
             InstanceStore store,
+            OperatorDrains drains,
             LeaseConfig leases,
             JsonWriter writer,
             Responder responder,
@@ -79,6 +80,7 @@ final class PageRoutes {
             UnsentBytes unsentBytes,
             boolean controlsEnabled) {
         this.store = store;
+        this.drains = drains;
         this.leases = leases;
         this.writer = writer;
         this.responder = responder;
@@ -96,10 +98,15 @@ final class PageRoutes {
                 .add("/page/faults/{number}", MethodRouter.only(Methods.DELETE, requireControls(this::clearFault)))
                 .add(
                         instance + "/drain",
-                        MethodRouter.only(Methods.PUT, requireControls(changeHandler(store.drains()::drain))))
+                        MethodRouter.only(
+                                Methods.PUT,
+                                requireControls(changeHandler((service, id) -> drains.setDraining(service, id, true)))))
                 .add(
                         instance + "/resume",
-                        MethodRouter.only(Methods.PUT, requireControls(changeHandler(store.drains()::resume))))
+                        MethodRouter.only(
+                                Methods.PUT,
+                                requireControls(
+                                        changeHandler((service, id) -> drains.setDraining(service, id, false)))))
                 .add(
                         instance + "/expire",
                         MethodRouter.only(Methods.PUT, requireControls(changeHandler(store::expire))));
@@ -162,18 +169,16 @@ final class PageRoutes {
                 store.preservedServices(),
                 store.activity().start(),
                 store.activity().events(),
-                store.drains().all(),
+                drains.all(),
                 controlsEnabled ? activeFaults() : List.of(),
                 controlsEnabled
-                        ? journal.newest(MAX_LISTED_REQUESTS).stream()
-                                .map(PageState.Request::of)
-                                .toList()
+                        ? journal.listed().stream().map(PageState.Request::of).toList()
                         : List.of());
     }
 
     private synchronized List<PageState.ListedFault> activeFaults() {
         List<PageState.ListedFault> activeFaults = new ArrayList<>();
-        for (Fault fault : faults.active()) {
+        for (Fault fault : faults.clearable()) {
             int number = faultNumbers.computeIfAbsent(fault, ignored -> ++lastFaultNumber);
             activeFaults.add(new PageState.ListedFault(number, fault.description(), fault.hits()));
         }
@@ -265,13 +270,15 @@ final class PageRoutes {
         return exchange -> {
             String service = RequestParameters.service(exchange);
             String id = RequestParameters.instanceId(exchange);
-            if (!change.apply(service, id)) {
-                throw new ProblemException(
-                        Kind.UNKNOWN_INSTANCE,
-                        "instance: " + id + " of " + service + " is not registered",
-                        "The instance has already left. Reload the page.");
+            if (change.apply(service, id)) {
+                responder.sendEmpty(exchange, 204);
+                return;
             }
-            responder.sendEmpty(exchange, 204);
+            boolean isListed = store.find(service, id).isPresent();
+            throw new ProblemException(
+                    Kind.UNKNOWN_INSTANCE,
+                    "instance: " + id + " of " + service + " is not registered here",
+                    isListed ? "Change it in its own registry." : "The instance has already left.");
         };
     }
 }

@@ -1,6 +1,7 @@
 package io.rollcall.mock.internal.routes;
 
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import io.rollcall.mock.internal.journal.RequestJournal;
 import io.rollcall.mock.internal.store.ActivityLog;
 import io.rollcall.mock.internal.store.DrainedInstances;
 import io.rollcall.mock.internal.store.LeaseInfo;
@@ -10,6 +11,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.util.RawValue;
 
 /**
@@ -29,7 +31,7 @@ record PageState(
         int instances,
         int found,
         List<String> names,
-        List<RawValue> lists,
+        List<InstanceList> lists,
         Map<String, List<LeaseInfo>> leases) {
 
     /**
@@ -49,10 +51,18 @@ record PageState(
             List<ListedFault> faults,
             List<Request> requests) {}
 
+    /**
+     * The instances of one service.
+     *
+     * @param matchingIds the instances that match the search, or null without a search
+     */
+    record InstanceList(RawValue snapshot, @Nullable List<String> matchingIds, List<String> idsWithoutLease) {}
+
     /** An active fault, as listed in the web UI. */
     record ListedFault(int id, String description, int hits) {}
 
     record Request(
+            long number,
             long time,
             String operation,
             List<String> services,
@@ -63,8 +73,10 @@ record PageState(
             String fault) {
         private static final int MAX_NAMES = 3;
 
-        static Request of(RecordedRequest recorded) {
+        static Request of(RequestJournal.ListedRequest listed) {
+            RecordedRequest recorded = listed.request();
             return new Request(
+                    listed.number(),
                     recorded.receivedAt().toEpochMilli(),
                     recorded.request().operation().name().toLowerCase(Locale.ROOT),
                     recorded.request().services().stream().limit(MAX_NAMES).toList(),

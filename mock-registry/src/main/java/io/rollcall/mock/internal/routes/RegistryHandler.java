@@ -83,6 +83,7 @@ public final class RegistryHandler implements HttpHandler {
             String incarnation,
             RegistryConfig config,
             InstanceStore store,
+            OperatorDrains drains,
             PushHub hub,
             WaitingQueries waitingQueries,
             ConnectionGate gate,
@@ -113,7 +114,16 @@ public final class RegistryHandler implements HttpHandler {
         DialectRoutes dialectRoutes =
                 new DialectRoutes(dialects, store, waitingQueries, gate, body, responder, errors, metrics, interceptor);
         this.pageRoutes = new PageRoutes(
-                store, leases, writer, responder, body, faults, journal, unsentBytes, config.allowsWebUiControls());
+                store,
+                drains,
+                leases,
+                writer,
+                responder,
+                body,
+                faults,
+                journal,
+                unsentBytes,
+                config.allowsWebUiControls());
         this.routes = new PathTemplateHandler(dialectRoutes.createHandler(RegistryHandler::rejectUnknownPath), false)
                 .add("/services", MethodRouter.get(operation(SERVICES, services::listServices)))
                 .add("/services/register", MethodRouter.only(Methods.POST, operation(REGISTER, instances::register)))
@@ -133,6 +143,7 @@ public final class RegistryHandler implements HttpHandler {
                 .add("/readyz", MethodRouter.get(this::serveHealth))
                 .add("/metrics", MethodRouter.get(this::serveMetrics))
                 .add("/openapi.yaml", MethodRouter.get(staticPages::serveContract))
+                .add("/page/files/{name}", MethodRouter.get(staticPages::serveFile))
                 .add("/", MethodRouter.get(staticPages::servePage));
         pageRoutes.addTo(routes);
     }

@@ -70,6 +70,17 @@ public abstract sealed class InstanceQueries permits InstanceStore {
         return result;
     }
 
+    /** Returns the IDs of a service's instances that have no lease. */
+    public List<String> heldIds(String service) {
+        ServiceEntry entry = entry(service);
+        return entry == null
+                ? List.of()
+                : entry.leases().stream()
+                        .filter(Lease::isHeld)
+                        .map(lease -> lease.instance().id())
+                        .toList();
+    }
+
     /** Returns the services that have instances, sorted by name. */
     public List<RegisteredService> services() {
         List<RegisteredService> result = new ArrayList<>();

@@ -2,6 +2,7 @@ package io.rollcall.mock.internal.store;
 
 import io.rollcall.mock.instance.RegisteredInstance;
 import io.rollcall.mock.instance.RegisteredService;
+import io.rollcall.mock.instance.RegisteredStatus;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -150,10 +151,11 @@ final class ServiceEntry {
         nextExpiry = Math.min(nextExpiry, lease.removalTime(time));
     }
 
-    /** Replaces the instance of a lease without renewing the lease. The caller must hold the lock. */
-    void replaceInstance(Lease lease, RegisteredInstance instance) {
-        recordChange(instance.id(), describe(lease.instance(), instance));
-        lease.setInstance(instance);
+    /** Sets a status for an operator, without renewing the lease. The caller must hold the lock. */
+    void overrideStatus(Lease lease, RegisteredStatus status) {
+        RegisteredInstance instance = lease.instance();
+        recordChange(instance.id(), instance.status() + " → " + status + " by an operator");
+        lease.setInstance(instance.withStatus(status));
     }
 
     private void recordChange(String id, String description) {
@@ -179,9 +181,9 @@ final class ServiceEntry {
     }
 
     /** Ends a lease and removes its instance. The caller must hold the lock. */
-    void remove(Lease lease, Departure.Reason reason, long now) {
+    void remove(Lease lease, Departure.Reason reason, String description, long now) {
         lease.end();
-        removeLease(lease, reason, reason == Departure.Reason.ENDED ? "expired on request" : "left", now);
+        removeLease(lease, reason, description, now);
     }
 
     /** Discards the departure records and the change log when the service is evicted. */

@@ -8,12 +8,10 @@ import java.io.IOException;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.util.Base64;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class PageHttpTest {
@@ -26,21 +24,33 @@ class PageHttpTest {
     void sendsStrictContentSecurityPolicy() {
         assertThat(page.header("Content-Type")).isEqualTo("text/html; charset=utf-8");
         assertThat(page.header("Content-Security-Policy"))
-                .startsWith("default-src 'none'; script-src 'sha256-")
+                .startsWith("default-src 'none'; script-src 'nonce-")
                 .contains(
                         "; img-src data:; connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'")
                 .endsWith("; require-trusted-types-for 'script'; trusted-types 'none'")
                 .doesNotContain("unsafe");
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"script", "style"})
-    void listsHashOfInlineContentInPolicy(String element) throws Exception {
-        String content = page.body().replaceFirst("(?s).*<" + element + ">(.*)</" + element + ">.*", "$1");
-        byte[] hash = MessageDigest.getInstance("SHA-256").digest(content.getBytes(StandardCharsets.UTF_8));
+    @Test
+    void givesEachResponseItsOwnNonce() {
+        String nonce = page.body().replaceFirst("(?s).*<script [^>]*nonce=\"(.*?)\".*", "$1");
 
         assertThat(page.header("Content-Security-Policy"))
-                .contains(element + "-src 'sha256-" + Base64.getEncoder().encodeToString(hash) + "'");
+                .contains("script-src 'nonce-" + nonce + "';", "style-src 'nonce-" + nonce + "';");
+        assertThat(Api.of(registry).get("/").body()).doesNotContain(nonce);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"main.js, 200", "page.css, 200", "missing.js, 404", "index.html, 404", "..%2FStaticPages.class, 404"})
+    void servesOnlyScriptsAndStyleSheet(String name, int status) throws Exception {
+        HttpRequest request = HttpRequest.newBuilder(registry.uri().resolve("/page/files/" + name))
+                .build();
+
+        try (HttpClient client = HttpClient.newHttpClient()) {
+            assertThat(client.send(request, HttpResponse.BodyHandlers.discarding())
+                            .statusCode())
+                    .isEqualTo(status);
+        }
     }
 
     /** PUT with JSON triggers a CORS preflight, which the registry never approves. */
@@ -94,11 +104,10 @@ class PageHttpTest {
 
     /** The content security policy blocks inline handlers and external files, so the page must not use them. */
     @Test
-    void avoidsInlineHandlersExternalFilesAndRawHtml() {
+    void avoidsInlineHandlersAndExternalFiles() {
         assertThat(page.body())
                 .doesNotContainPattern("(?i)\\son[a-z]+=")
                 .doesNotContainPattern("(?i)(src|href)=\"?(https?:)?//")
-                .doesNotContainPattern("(?i)\\sstyle=")
-                .doesNotContain("innerHTML", "outerHTML", "insertAdjacentHTML", "document.write", "eval(");
+                .doesNotContainPattern("(?i)\\sstyle=");
     }
 }

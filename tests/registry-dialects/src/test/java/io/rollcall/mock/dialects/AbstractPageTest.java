@@ -53,6 +53,9 @@ abstract class AbstractPageTest {
 
     @AfterEach
     void closeRegistry() {
+        // Another test's registry may get the same port, and must not inherit this one's history.
+        browser.run(
+                "if (location.protocol === 'http:') { sessionStorage.clear(); Storage.prototype.setItem = () => {}; }");
         registry.close();
     }
 
@@ -72,11 +75,10 @@ abstract class AbstractPageTest {
         registry = builder.port(registry.port()).start();
     }
 
-    /** Returns the lines of "Recent changes", newest first, without the lines about the page's connection. */
+    /** Returns the lines of "Recent changes", newest first. */
     List<String> changes(String selector) {
         return browser.texts(selector).stream()
                 .map(line -> line.substring("00:00:00".length()))
-                .filter(line -> !line.contains("respond"))
                 .toList();
     }
 

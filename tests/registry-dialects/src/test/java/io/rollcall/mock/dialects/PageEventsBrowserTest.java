@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -32,6 +33,9 @@ class PageEventsBrowserTest extends AbstractPageTest {
     private static final int TTL_SECONDS = 30;
     /** The page would merge the lines of more instances. */
     private static final int IDS_PER_SERVICE = 3;
+
+    /** Its card comes first. */
+    private static final String CONFIGURED_SERVICE = "configured";
 
     private static final List<String> SERVICES = List.of("orders", "users");
 
@@ -64,7 +68,10 @@ class PageEventsBrowserTest extends AbstractPageTest {
     @Test
     @Tag("daily-seed")
     void showsExactlyWhatHappened(@TempDir Path folder) throws Exception {
-        MockRegistryBuilder builder = MockRegistry.builder().clock(clock).dataDirectory(folder);
+        MockRegistryBuilder builder = MockRegistry.builder()
+                .clock(clock)
+                .dataDirectory(folder)
+                .staticInstance(instance(CONFIGURED_SERVICE, "c-1").build());
         startOnFixedPort(builder);
         open(registry);
 
@@ -75,7 +82,14 @@ class PageEventsBrowserTest extends AbstractPageTest {
             for (int step = 0; step < STEPS_PER_ROUND; step++) {
                 runRandomStep();
             }
-            assertPageMatchesModel("seed " + SEED + ", round " + round);
+            String description = "seed " + SEED + ", round " + round;
+            assertPageMatchesModel(description);
+            if (random.nextInt(4) == 0) {
+                List<String> liveHistory = browser.texts("#log li");
+                open(registry);
+                assertThat(browser.texts("#log li")).as(description).isEqualTo(liveHistory);
+            }
+            browser.run("document.querySelectorAll('#log li').forEach(line => line.classList.add('checked'))");
         }
     }
 
@@ -93,17 +107,38 @@ class PageEventsBrowserTest extends AbstractPageTest {
             entry.silentSeconds = 0;
             entry.isRestored = true;
         }
-        String count = entries.size() == 1 ? "1 instance" : entries.size() + " instances";
+        String count = (entries.size() + 1) + " instances"; // One is configured.
         expectedLines.add("the registry restarted" + (entries.isEmpty() ? "" : " and restored " + count));
     }
 
     private void runRandomStep() throws Exception {
         Key key = new Key(SERVICES.get(random.nextInt(SERVICES.size())), "i-" + random.nextInt(IDS_PER_SERVICE));
         Entry entry = entries.get(key);
-        if (entry == null) {
+        if (random.nextInt(40) == 0) {
+            joinAndLeaveSlowly();
+        } else if (entry == null) {
             join(key);
-            return;
+        } else {
+            change(key, entry);
         }
+    }
+
+    /** More instances than the page lists singly do the same, but not at the same time. */
+    private void joinAndLeaveSlowly() {
+        List<Key> keys = IntStream.range(0, IDS_PER_SERVICE + 1)
+                .mapToObj(i -> new Key("spaced", "s-" + i))
+                .toList();
+        for (Key key : keys) {
+            join(key);
+            advance(3);
+        }
+        for (Key key : keys) {
+            remove(key);
+            advance(3);
+        }
+    }
+
+    private void change(Key key, Entry entry) throws Exception {
         switch (random.nextInt(10)) {
             case 0, 1 -> registerAgain(key, entry);
             case 2, 3 -> sendHeartbeat(key, entry);
@@ -164,7 +199,7 @@ class PageEventsBrowserTest extends AbstractPageTest {
         RegisteredStatus previousStatus = listedStatus(key, entry);
         entry.reportedStatus = status;
         entry.renew();
-        expectStatusChange(key, previousStatus, listedStatus(key, entry));
+        expectStatusChange(key, previousStatus, listedStatus(key, entry), "");
     }
 
     private void toggleDrain(Key key, Entry entry) throws Exception {
@@ -176,12 +211,12 @@ class PageEventsBrowserTest extends AbstractPageTest {
         String command = wasDrained ? "/resume" : "/drain";
         assertThat(send("PUT", "/page/services/" + key.service + "/instances/" + key.id + command, ""))
                 .isEqualTo(204);
-        expectStatusChange(key, previousStatus, listedStatus(key, entry));
+        expectStatusChange(key, previousStatus, listedStatus(key, entry), " by an operator");
     }
 
-    private void expectStatusChange(Key key, RegisteredStatus previousStatus, RegisteredStatus status) {
+    private void expectStatusChange(Key key, RegisteredStatus previousStatus, RegisteredStatus status, String cause) {
         if (status != previousStatus) {
-            expectedLines.add(key + " " + previousStatus + " → " + status);
+            expectedLines.add(key + " " + previousStatus + " → " + status + cause);
         }
     }
 
@@ -227,13 +262,12 @@ class PageEventsBrowserTest extends AbstractPageTest {
             assertThat(sortBySubject(changes("#log li:not(.checked)").reversed()))
                     .as(description)
                     .isEqualTo(sortBySubject(expectedLines));
-            assertThat(browser.texts(".rows .badge")).as(description).isEqualTo(statuses);
-            assertThat(browser.texts(".lease small"))
+            assertThat(browser.texts(".card + .card .badge")).as(description).isEqualTo(statuses);
+            assertThat(browser.texts(".card + .card .lease small"))
                     .as(description)
                     .map(text -> text.replace("late: ", ""))
                     .isEqualTo(contacts);
         });
-        browser.run("document.querySelectorAll('#log li').forEach(line => line.classList.add('checked'))");
         expectedLines.clear();
     }
 

@@ -1,10 +1,12 @@
 package io.rollcall.mock.dialects;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rollcall.mock.MockRegistry;
 import io.rollcall.mock.instance.RegisteredStatus;
 import io.rollcall.mock.instance.RegistrationRequest;
+import java.net.URLDecoder;
 import java.time.Instant;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -209,6 +211,27 @@ class PageInputBrowserTest extends AbstractPageTest {
         awaitTexts(IDS, id);
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "team=core, a",
+        "team=core platform, b",
+        "TEAM=Core  Platform orders, b",
+        "jdbc:postgresql://db/orders?ssl=true, a",
+        "url=jdbc:postgresql://db/orders?ssl=true, a",
+        "ssl=false, b"
+    })
+    void matchesEntriesAndPastedValues(String search, String id) {
+        register("orders", "a", "team", "core", "url", "jdbc:postgresql://db/orders?ssl=true");
+        register("orders", "b", "team", "core platform", "url", "jdbc:postgresql://db/orders?ssl=false");
+        open(registry);
+
+        browser.find("#find").sendKeys(search);
+
+        eventually(() -> assertThat(browser.requests())
+                .anyMatch(url -> URLDecoder.decode(url, UTF_8).contains("find=" + search + "&")));
+        awaitTexts(IDS, id);
+    }
+
     @Test
     void keepsExpandedMetadataAndItsFocusIfRowChanges() {
         RegistrationRequest.Builder registration = instance("orders", "o-1");
@@ -255,10 +278,14 @@ class PageInputBrowserTest extends AbstractPageTest {
         awaitTexts(IDS, "o-1");
 
         browser.find("#see-requests").click();
-        awaitTexts("#journal caption", "100 requests. The list and the search cover only the newest 100.");
+        awaitTexts(
+                "#journal caption",
+                "100 requests. The list and the search cover only the newest 100, and the newest 100 that failed.");
         assertThat(browser.texts("#received tr")).hasSize(100);
         browser.find("#find").sendKeys("instances");
-        awaitTexts("#journal caption", "0 requests. The list and the search cover only the newest 100.");
+        awaitTexts(
+                "#journal caption",
+                "0 requests. The list and the search cover only the newest 100, and the newest 100 that failed.");
 
         browser.find("#see-services").click();
         assertThat(browser.find("#find").getDomProperty("value")).isEqualTo("env=prod");

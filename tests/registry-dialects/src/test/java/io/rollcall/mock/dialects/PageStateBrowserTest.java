@@ -275,7 +275,7 @@ class PageStateBrowserTest extends AbstractPageTest {
 
         awaitChanges(
                 "orders: o-1 reported DOWN while drained",
-                "orders: o-1 UP → DRAINING",
+                "orders: o-1 UP → DRAINING by an operator",
                 "orders: o-1 DOWN → UP",
                 "orders: o-1 registered again, UP → DOWN",
                 "orders: o-1 joined");
