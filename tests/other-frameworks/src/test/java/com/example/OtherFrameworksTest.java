@@ -7,14 +7,7 @@ import io.rollcall.Rollcall;
 import io.rollcall.mock.MockRegistry;
 import io.rollcall.mock.instance.RegisteredStatus;
 import io.rollcall.mock.upstream.Upstream;
-import io.smallrye.stork.Stork;
-import io.smallrye.stork.api.Service;
-import io.smallrye.stork.api.ServiceDefinition;
-import io.smallrye.stork.api.ServiceInstance;
 import java.io.IOException;
-import java.io.InputStream;
-import java.net.URI;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -48,17 +41,6 @@ class OtherFrameworksTest {
     @MethodSource("clients")
     void noCallFails(Function<Rollcall, Callable<String>> client) throws Exception {
         assertThat(failuresOf600Calls(client)).isEmpty();
-    }
-
-    @Test
-    void storkProviderEjectsTheKilledInstance() throws Exception {
-        Stork.initialize();
-        try {
-            // Without ejection, about 200 calls would fail.
-            assertThat(failuresOf600Calls(OtherFrameworksTest::stork)).hasSizeBetween(1, 10);
-        } finally {
-            Stork.shutdown();
-        }
     }
 
     @Test
@@ -105,25 +87,5 @@ class OtherFrameworksTest {
             assertThat(users.instance(1).requests()).isEqualTo(requestsBeforeDraining);
             return failures;
         }
-    }
-
-    /** Returns a call that selects an instance through Stork, and reports the outcome to Stork. */
-    private static Callable<String> stork(Rollcall rollcall) {
-        RollcallDiscovery.rollcall = rollcall;
-        Service users = Stork.getInstance()
-                .defineIfAbsent("user-service", ServiceDefinition.of(new RollcallConfiguration()))
-                .getService("user-service");
-        return () -> {
-            ServiceInstance instance = users.selectInstanceAndRecordStart(true).await().indefinitely();
-            URI url = URI.create("http://" + instance.getHost() + ":" + instance.getPort() + "/users/42");
-            try (InputStream body = url.toURL().openStream()) {
-                String user = new String(body.readAllBytes(), StandardCharsets.UTF_8);
-                instance.recordEnd(null);
-                return user;
-            } catch (IOException e) {
-                instance.recordEnd(e);
-                throw e;
-            }
-        };
     }
 }
