@@ -1,12 +1,12 @@
 package io.rollcall.cli;
 
 import io.rollcall.model.InstanceStatus;
-import io.rollcall.time.TimeSource;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.time.Duration;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,14 +18,14 @@ final class PortWatch {
     /** Windows takes 2 s to report a refused connection. */
     private static final int CONNECT_TIMEOUT_MILLIS = 3_000;
 
-    private final TimeSource time;
+    private final LongSupplier nanoTime;
     private InstanceStatus status = InstanceStatus.UP;
     private boolean isOpen;
     private boolean wasEverOpen;
     private @Nullable Long firstRefusalNanos;
 
-    PortWatch(TimeSource time) {
-        this.time = time;
+    PortWatch(LongSupplier nanoTime) {
+        this.nanoTime = nanoTime;
     }
 
     /** Connects to the port once, and returns the status of its process. */
@@ -39,8 +39,8 @@ final class PortWatch {
             status = InstanceStatus.UP;
         } catch (ConnectException _) {
             if (firstRefusalNanos == null) {
-                firstRefusalNanos = time.nanoTime();
-            } else if (wasEverOpen && time.nanoTime() - firstRefusalNanos >= ttl.toNanos()) {
+                firstRefusalNanos = nanoTime.getAsLong();
+            } else if (wasEverOpen && nanoTime.getAsLong() - firstRefusalNanos >= ttl.toNanos()) {
                 status = InstanceStatus.DOWN;
             }
         } catch (IOException _) {

@@ -6,12 +6,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rollcall.mock.net.HeldPort;
 import io.rollcall.model.InstanceStatus;
-import io.rollcall.testing.VirtualScheduler;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.time.Duration;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
@@ -19,8 +19,8 @@ import org.junit.jupiter.api.Test;
 class PortWatchTest {
     private static final Duration TTL = Duration.ofSeconds(30);
 
-    private final VirtualScheduler time = new VirtualScheduler();
-    private final PortWatch watch = new PortWatch(time);
+    private final AtomicLong nanoTime = new AtomicLong();
+    private final PortWatch watch = new PortWatch(nanoTime::get);
 
     @AutoClose
     private final ServerSocket openPort = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
@@ -60,7 +60,7 @@ class PortWatchTest {
     }
 
     private InstanceStatus checkAfter(int seconds, boolean isOpen) {
-        time.advance(Duration.ofSeconds(seconds));
+        nanoTime.addAndGet(Duration.ofSeconds(seconds).toNanos());
         return watch.check("127.0.0.1", isOpen ? openPort.getLocalPort() : closedPort.port(), TTL);
     }
 }
