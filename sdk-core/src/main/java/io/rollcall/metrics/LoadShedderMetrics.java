@@ -41,7 +41,7 @@ public final class LoadShedderMetrics implements MeterBinder {
                 .register(registry);
         for (Priority priority : Priority.values()) {
             FunctionCounter.builder("rollcall.server.rejected", shedder, source -> source.rejected(priority))
-                    .description("Requests rejected because the server was at its concurrency limit")
+                    .description("Requests rejected because the server was overloaded")
                     .tag("priority", RollcallMetrics.tagValue(priority))
                     .register(registry);
         }

@@ -18,6 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -65,11 +66,36 @@ abstract class ThreadQueueContract {
         }
     }
 
+    @Test
+    void rejectsNothingBesideQueueOfExemptRequests() {
+        try (ConfigurableApplicationContext app = createApplication(registry.uri())
+                .properties("rollcall.server.shed-load=true", "rollcall.server.load-shedding-exempt-paths=/slow/job")
+                .sources(SlowController.class)
+                .run()) {
+            String url = "http://127.0.0.1:" + TestApplication.port(app) + "/slow";
+            Stream.generate(() -> send(url)).limit(70).toList().forEach(CompletableFuture::join);
+            List<CompletableFuture<Integer>> statuses = new CopyOnWriteArrayList<>();
+
+            await().pollInterval(Duration.ofMillis(20)).until(() -> {
+                statuses.add(send(statuses.size() % 20 == 19 ? url : url + "/job"));
+                return statuses.size() == 300;
+            });
+            app.getBean(SlowController.class).recovery.countDown();
+
+            assertThat(statuses).map(CompletableFuture::join).containsOnly(200);
+        }
+    }
+
+    private CompletableFuture<Integer> send(String url) {
+        return client.sendAsync(HttpRequest.newBuilder(URI.create(url)).build(), BodyHandlers.discarding())
+                .thenApply(HttpResponse::statusCode);
+    }
+
     @RestController
     static class SlowController {
         private final CountDownLatch recovery = new CountDownLatch(1);
 
-        @GetMapping("/slow")
+        @GetMapping({"/slow", "/slow/job"})
         String slow() throws InterruptedException {
             return recovery.await(250, TimeUnit.MILLISECONDS) ? "fast" : "slow";
         }
