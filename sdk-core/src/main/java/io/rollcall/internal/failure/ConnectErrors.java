@@ -146,7 +146,12 @@ public final class ConnectErrors {
                 || e instanceof UnresolvedAddressException
                 || e instanceof HttpConnectTimeoutException
                 || UntypedConnectErrors.matches(e)
-                || (e instanceof SocketTimeoutException && lowerCaseMessage(e).contains("connect timed out"));
+                || (e instanceof SocketTimeoutException && isConnectTimeout(lowerCaseMessage(e)));
+    }
+
+    /** Recognizes the messages of the JDK's sockets and of Jetty's client. */
+    private static boolean isConnectTimeout(String message) {
+        return message.contains("connect timed out") || message.equals("connect timeout");
     }
 
     /** Returns whether the operating system had no route or no local address for a new connection. */

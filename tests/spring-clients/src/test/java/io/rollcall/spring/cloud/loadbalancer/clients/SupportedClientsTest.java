@@ -87,7 +87,7 @@ class SupportedClientsTest {
     }
 
     static List<ContractClient> clientsThatLeaveDeadHost() throws IOException {
-        List<ContractClient> clients = new ArrayList<>();
+        List<ContractClient> clients = new ArrayList<>(ContractClient.withConnectTimeout());
         for (ContractClient client : clients()) {
             if (Row.of(client).deadHost().equals("yes")) {
                 clients.add(client);
