@@ -30,7 +30,7 @@ class BrokenInstancesTest {
     private final GreeterFleet fleet = new GreeterFleet();
 
     @ParameterizedTest
-    @CsvSource({"500, SERVER_ERROR", "404, SERVER_ERROR", "503, CONNECTION_ERROR", "403, CANCELLED"})
+    @CsvSource({"500, SERVER_ERROR", "404, SERVER_ERROR", "503, CONNECTION_ERROR", "403, CANCELLED", "413, CANCELLED"})
     void reportsPlainHttpStatus(int status, String outcome) {
         Undertow server = Undertow.builder()
                 .addHttpListener(0, "127.0.0.1")
