@@ -6,15 +6,18 @@ import io.rollcall.spring.internal.call.BuilderProxy;
 import io.rollcall.spring.internal.call.LoadBalancedBeans;
 import java.util.ArrayList;
 import java.util.List;
-import org.springframework.beans.factory.ListableBeanFactory;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingClass;
-import org.springframework.boot.restclient.RestTemplateBuilder;
 import org.springframework.cloud.client.loadbalancer.LoadBalanced;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.core.ResolvableType;
@@ -32,11 +35,13 @@ import org.springframework.web.reactive.function.client.WebClient;
 import reactor.core.publisher.Mono;
 import tools.jackson.databind.ObjectMapper;
 import tools.jackson.databind.SerializationConfig;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
  * Rejects a {@code @LoadBalanced} client that would write JSON with Jackson 3 in an application that stays on Jackson
  * 2. Spring prefers Jackson 3 once Rollcall has put it on the class path, and then ignores annotations such as Jackson
  * 2's {@code @JsonNaming}. A builder is checked when it builds a client, because only then are its converters known.
+ * After the startup, that check only logs a warning, because it would fail calls that write no JSON.
  */
 @AutoConfiguration(after = RollcallLoadBalancerAutoConfiguration.class)
 @ConditionalOnBean(BalancedServices.class)
@@ -46,6 +51,8 @@ import tools.jackson.databind.SerializationConfig;
 @ConditionalOnMissingClass("org.springframework.boot.jackson.autoconfigure.JacksonAutoConfiguration")
 @SuppressWarnings("removal") // Applications still use RestTemplate.
 final class RollcallJackson2AutoConfiguration {
+    private static final Logger LOG = LoggerFactory.getLogger(RollcallJackson2AutoConfiguration.class);
+
     /** Stands for the application's request bodies. */
     private record Body(String name) {}
 
@@ -55,22 +62,38 @@ final class RollcallJackson2AutoConfiguration {
     }
 
     @Bean
-    static LoadBalancedBeans<RestClient.Builder> rollcallJackson2RestClientCheck(ListableBeanFactory beans) {
-        BuilderProxy.Hooks<RestClient.Builder> check = new BuilderProxy.Hooks<>() {
+    static LoadBalancedBeans<RestClient.Builder> rollcallJackson2RestClientCheck(
+            ConfigurableApplicationContext context) {
+        return checkEachBuild(RestClient.Builder.class, context, builder -> {
+            List<HttpMessageConverter<?>> converters = new ArrayList<>();
+            builder.clone()
+                    .requestFactory(new SimpleClientHttpRequestFactory())
+                    .configureMessageConverters(all -> all.configureMessageConverters(converters::add))
+                    .build();
+            checkConverters("RestClient", converters, "Pass the builder to Spring Boot's RestClientBuilderConfigurer");
+        });
+    }
+
+    private static <T> LoadBalancedBeans<T> checkEachBuild(
+            Class<T> type, ConfigurableApplicationContext context, Consumer<T> check) {
+        AtomicBoolean hasWarned = new AtomicBoolean();
+        BuilderProxy.Hooks<T> hooks = new BuilderProxy.Hooks<>() {
             @Override
-            public RestClient.Builder beforeBuild(RestClient.Builder builder) {
-                List<HttpMessageConverter<?>> converters = new ArrayList<>();
-                builder.clone()
-                        .requestFactory(new SimpleClientHttpRequestFactory())
-                        .configureMessageConverters(all -> all.configureMessageConverters(converters::add))
-                        .build();
-                checkConverters(
-                        "RestClient", converters, "Pass the builder to Spring Boot's RestClientBuilderConfigurer");
+            public T beforeBuild(T builder) {
+                try {
+                    check.accept(builder);
+                } catch (InvalidSettingException e) {
+                    if (!context.isRunning()) {
+                        throw e;
+                    }
+                    if (!hasWarned.getAndSet(true)) {
+                        LOG.warn("{} Next: {}", e.getMessage(), e.nextStep());
+                    }
+                }
                 return builder;
             }
         };
-        return new LoadBalancedBeans<>(
-                RestClient.Builder.class, beans, builder -> BuilderProxy.of(RestClient.Builder.class, builder, check));
+        return new LoadBalancedBeans<>(type, context, builder -> BuilderProxy.of(type, builder, hooks));
     }
 
     private static void checkTemplate(RestTemplate template) {
@@ -92,14 +115,19 @@ final class RollcallJackson2AutoConfiguration {
             checkMapper(
                     client,
                     json.getMapper(),
-                    remedy + ", or make a MappingJackson2HttpMessageConverter its first converter.");
+                    remedy
+                            + ", or make a MappingJackson2HttpMessageConverter with your ObjectMapper bean its first converter.");
         }
     }
 
-    /** Spring adds its mix-in only to a mapper that it creates itself. */
+    /** Spring adds its mix-in only to a mapper that it builds itself, perhaps with the application's settings. */
     private static void checkMapper(String client, ObjectMapper mapper, String remedy) {
         SerializationConfig config = mapper.serializationConfig();
-        if (config.findMixInClassFor(ProblemDetail.class) != null && config.getPropertyNamingStrategy() == null) {
+        SerializationConfig defaults = JsonMapper.shared().serializationConfig();
+        if (config.findMixInClassFor(ProblemDetail.class) != null
+                && config.getPropertyNamingStrategy() == null
+                && config.getSerializationFeatures() == defaults.getSerializationFeatures()
+                && config.getDefaultPropertyInclusion().equals(defaults.getDefaultPropertyInclusion())) {
             throw new InvalidSettingException(
                     "@LoadBalanced " + client,
                     "writes JSON with Jackson 3, which Rollcall brings (expected: Jackson 2, like the rest of the"
@@ -109,36 +137,18 @@ final class RollcallJackson2AutoConfiguration {
     }
 
     @Configuration(proxyBeanMethods = false)
-    @ConditionalOnClass(RestTemplateBuilder.class)
-    static class TemplateBuilders {
-        @Bean
-        static LoadBalancedBeans<RestTemplateBuilder> rollcallJackson2TemplateBuilderCheck(ListableBeanFactory beans) {
-            return new LoadBalancedBeans<>(
-                    RestTemplateBuilder.class,
-                    beans,
-                    builder -> builder.additionalCustomizers(RollcallJackson2AutoConfiguration::checkTemplate));
-        }
-    }
-
-    @Configuration(proxyBeanMethods = false)
     @ConditionalOnClass(WebClient.class)
     static class WebClients {
         @Bean
-        static LoadBalancedBeans<WebClient.Builder> rollcallJackson2WebClientCheck(ListableBeanFactory beans) {
-            BuilderProxy.Hooks<WebClient.Builder> check = new BuilderProxy.Hooks<>() {
-                @Override
-                public WebClient.Builder beforeBuild(WebClient.Builder builder) {
-                    builder.clone()
+        static LoadBalancedBeans<WebClient.Builder> rollcallJackson2WebClientCheck(
+                ConfigurableApplicationContext context) {
+            return checkEachBuild(
+                    WebClient.Builder.class,
+                    context,
+                    builder -> builder.clone()
                             .clientConnector((_, _, _) -> Mono.empty())
                             .codecs(codecs -> checkWriters(codecs.getWriters()))
-                            .build();
-                    return builder;
-                }
-            };
-            return new LoadBalancedBeans<>(
-                    WebClient.Builder.class,
-                    beans,
-                    builder -> BuilderProxy.of(WebClient.Builder.class, builder, check));
+                            .build());
         }
 
         private static void checkWriters(List<HttpMessageWriter<?>> writers) {

@@ -2,16 +2,17 @@ package io.rollcall.spring.http;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.PropertyNamingStrategies;
 import com.fasterxml.jackson.databind.annotation.JsonNaming;
 import io.rollcall.spring.InvalidSettingException;
 import io.rollcall.testing.HttpInstance;
 import java.util.List;
+import java.util.function.BiConsumer;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.jackson.autoconfigure.JacksonAutoConfiguration;
 import org.springframework.boot.restclient.RestTemplateBuilder;
@@ -22,6 +23,7 @@ import org.springframework.boot.webclient.WebClientCustomizer;
 import org.springframework.cloud.client.loadbalancer.LoadBalanced;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.http.MediaType;
 import org.springframework.http.codec.json.Jackson2JsonEncoder;
 import org.springframework.http.converter.json.JacksonJsonHttpMessageConverter;
@@ -29,6 +31,7 @@ import org.springframework.http.converter.json.MappingJackson2HttpMessageConvert
 import org.springframework.web.client.RestClient;
 import org.springframework.web.client.RestTemplate;
 import org.springframework.web.reactive.function.client.WebClient;
+import tools.jackson.databind.SerializationFeature;
 import tools.jackson.databind.json.JsonMapper;
 
 /** A Spring Boot 4 application has only Jackson 2, apart from Rollcall's Jackson 3. */
@@ -76,43 +79,57 @@ class Jackson2ApplicationTest {
     }
 
     @Test
-    void plainBuildersBuildNoClient() {
+    void plainBuilderThatBuildsClientStopsStartup() {
+        startAndUseBuilders((rest, _) -> rest.build())
+                .run(context ->
+                        assertThat(context).getFailure().hasMessageContaining("@LoadBalanced RestClient: writes JSON"));
+        startAndUseBuilders((_, web) -> web.build())
+                .run(context ->
+                        assertThat(context).getFailure().hasMessageContaining("@LoadBalanced WebClient: writes JSON"));
+    }
+
+    @Test
+    void converterThatComesTooLateStopsStartup() {
+        startAndUseBuilders((rest, _) -> rest.messageConverters(
+                                converters -> converters.add(new MappingJackson2HttpMessageConverter()))
+                        .build())
+                .run(context -> assertThat(context).getFailure().isInstanceOf(InvalidSettingException.class));
+    }
+
+    @Test
+    void clientThatIsBuiltForEachCallKeepsWorking() {
         application.withUserConfiguration(PlainBuilders.class).run(context -> {
-            RestClient.Builder rest = context.getBean("rest", RestClient.Builder.class);
-            assertThatThrownBy(rest::build).hasMessageStartingWith("@LoadBalanced RestClient: writes JSON");
-            assertThatThrownBy(() -> rest.clone()
-                            .messageConverters(converters -> converters.add(new MappingJackson2HttpMessageConverter()))
-                            .build())
-                    .as("a converter that comes too late")
-                    .isInstanceOf(InvalidSettingException.class);
-            assertThatThrownBy(context.getBean("web", WebClient.Builder.class)::build)
-                    .hasMessageStartingWith("@LoadBalanced WebClient: writes JSON");
-            assertThatThrownBy(context.getBean("templates", RestTemplateBuilder.class)::build)
-                    .hasMessageStartingWith("@LoadBalanced RestTemplate: writes JSON");
+            assertThat(post(context.getBean("rest", RestClient.Builder.class))).isEqualTo(CAMEL_CASE);
+            assertThat(post(context.getBean("web", WebClient.Builder.class))).isEqualTo(CAMEL_CASE);
         });
     }
 
     @Test
     void chosenConvertersKeepWorking() {
-        application.withUserConfiguration(PlainBuilders.class).run(context -> {
-            RestClient.Builder rest = context.getBean("rest", RestClient.Builder.class);
-            assertThat(post(rest.clone()
-                            .configureMessageConverters(
-                                    all -> all.withJsonConverter(new MappingJackson2HttpMessageConverter()))))
-                    .isEqualTo(SNAKE_CASE);
-            assertThat(post(rest.clone()
-                            .configureMessageConverters(all ->
-                                    all.withJsonConverter(new JacksonJsonHttpMessageConverter(JsonMapper.shared())))))
-                    .isEqualTo(CAMEL_CASE);
-            assertThat(post(rest.clone()
-                            .configureMessageConverters(
-                                    all -> all.addCustomConverter(new JacksonJsonHttpMessageConverter()))))
-                    .isEqualTo(CAMEL_CASE);
-            assertThat(post(context.getBean("web", WebClient.Builder.class)
-                            .clone()
-                            .codecs(codecs -> codecs.defaultCodecs().jacksonJsonEncoder(new Jackson2JsonEncoder()))))
-                    .isEqualTo(SNAKE_CASE);
-        });
+        startAndUseBuilders((rest, web) -> {
+                    JsonMapper.Builder indenting = JsonMapper.builder().enable(SerializationFeature.INDENT_OUTPUT);
+                    assertThat(post(rest.clone()
+                                    .configureMessageConverters(all ->
+                                            all.withJsonConverter(new JacksonJsonHttpMessageConverter(indenting)))))
+                            .isEqualToIgnoringWhitespace(CAMEL_CASE);
+                    assertThat(post(rest.clone()
+                                    .configureMessageConverters(
+                                            all -> all.withJsonConverter(new MappingJackson2HttpMessageConverter()))))
+                            .isEqualTo(SNAKE_CASE);
+                    assertThat(post(rest.clone()
+                                    .configureMessageConverters(all -> all.withJsonConverter(
+                                            new JacksonJsonHttpMessageConverter(JsonMapper.shared())))))
+                            .isEqualTo(CAMEL_CASE);
+                    assertThat(post(rest.clone()
+                                    .configureMessageConverters(
+                                            all -> all.addCustomConverter(new JacksonJsonHttpMessageConverter()))))
+                            .isEqualTo(CAMEL_CASE);
+                    assertThat(post(web.clone()
+                                    .codecs(codecs ->
+                                            codecs.defaultCodecs().jacksonJsonEncoder(new Jackson2JsonEncoder()))))
+                            .isEqualTo(SNAKE_CASE);
+                })
+                .run(context -> assertThat(context).hasNotFailed());
     }
 
     @Test
@@ -135,6 +152,14 @@ class Jackson2ApplicationTest {
                 .withUserConfiguration(PlainTemplate.class)
                 .run(context -> assertThat(context.getBean(RestTemplate.class).postForObject(URL, USER, String.class))
                         .isEqualTo(CAMEL_CASE));
+    }
+
+    private ApplicationContextRunner startAndUseBuilders(BiConsumer<RestClient.Builder, WebClient.Builder> action) {
+        return application.withUserConfiguration(PlainBuilders.class).withInitializer(context -> {
+            SmartInitializingSingleton user = () -> action.accept(
+                    context.getBean("rest", RestClient.Builder.class), context.getBean("web", WebClient.Builder.class));
+            ((GenericApplicationContext) context).registerBean(SmartInitializingSingleton.class, () -> user);
+        });
     }
 
     private static String post(RestClient.Builder builder) {
@@ -182,12 +207,6 @@ class Jackson2ApplicationTest {
         @LoadBalanced
         WebClient.Builder web() {
             return WebClient.builder();
-        }
-
-        @Bean
-        @LoadBalanced
-        RestTemplateBuilder templates() {
-            return new RestTemplateBuilder();
         }
     }
 
