@@ -46,13 +46,13 @@ public interface RegistryBackendProvider {
     }
 
     /**
-     * Returns whether {@code endpoint} is known not to use {@link BackendContext#tls()}. If the application has TLS
-     * settings, the SDK refuses to {@linkplain #logsIn log in} to such an endpoint on another host. The default
-     * implementation returns true only for backends that do not log in.
+     * Returns whether the connections to {@code endpoint} do not use {@link BackendContext#tls()}. If the application
+     * has TLS settings, the SDK refuses to {@linkplain #logsIn log in} to such an endpoint on another host. The default
+     * implementation returns true, so a provider that supports TLS must override it.
      *
      * @param endpoint the URL of the endpoint, without user info
      */
     default boolean ignoresTls(URI endpoint) {
-        return !logsIn();
+        return true;
     }
 }

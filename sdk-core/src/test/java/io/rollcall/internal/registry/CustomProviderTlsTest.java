@@ -11,25 +11,17 @@ import java.net.URI;
 import java.util.Set;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests which URLs count as cleartext if their provider says nothing about TLS. */
 class CustomProviderTlsTest {
     @ParameterizedTest
-    @CsvSource({
-        "http://a, true",
-        "HTTP:/a, true",
-        "consul://a, true",
-        "kubernetes://a, true",
-        "https://a, false",
-        "consuls://a, false",
-        "kubernetes:///, false",
-        "acme://a, false"
-    })
-    void plainSchemeOfRollcallStaysPlainWithAnotherProvider(URI endpoint, boolean ignoresTls) {
+    @ValueSource(strings = {"http://a", "https://a", "consul://a", "acme://a"})
+    void providerWithoutStatementIsCleartext(URI endpoint) {
         RegistryBackendProvider provider = new RegistryBackendProvider() {
             @Override
             public Set<String> schemes() {
-                return Set.of("http", "https", "consul", "consuls", "kubernetes", "acme");
+                return Set.of("http", "https", "consul", "acme");
             }
 
             @Override
@@ -38,12 +30,12 @@ class CustomProviderTlsTest {
             }
         };
 
-        assertThat(Backends.ignoresTls(provider, endpoint)).isEqualTo(ignoresTls);
+        assertThat(provider.ignoresTls(endpoint)).isTrue();
     }
 
     @ParameterizedTest
-    @CsvSource({"443, acme://a, true", "443, acmes://a, false", "0, acme://a, false"})
-    void schemeOfFormIsPlainOnlyBesideSecureScheme(int securePort, URI endpoint, boolean ignoresTls) {
+    @CsvSource({"443, acme://a, true", "443, acmes://a, false", "0, acme://a, true"})
+    void onlySecureSchemeOfFormUsesTls(int securePort, URI endpoint, boolean ignoresTls) {
         RegistryUrl.Form form = new RegistryUrl.Form("Acme", "acme", 80, securePort, Set.of());
         RegistryBackendProvider provider = new AbstractRegistryProvider(form) {
             @Override
@@ -52,6 +44,6 @@ class CustomProviderTlsTest {
             }
         };
 
-        assertThat(Backends.ignoresTls(provider, endpoint)).isEqualTo(ignoresTls);
+        assertThat(provider.ignoresTls(endpoint)).isEqualTo(ignoresTls);
     }
 }

@@ -5,8 +5,8 @@ import java.net.URI;
 import java.util.Set;
 
 /**
- * A base class for a provider whose URLs have a {@link RegistryUrl.Form}. If the form has a secure scheme, only that
- * scheme uses TLS.
+ * A base class for a provider whose URLs have a {@link RegistryUrl.Form}. Only the form's secure scheme counts as using
+ * TLS.
  *
  * @since 0.1
  */
@@ -25,7 +25,6 @@ public abstract class AbstractRegistryProvider implements RegistryBackendProvide
 
     @Override
     public boolean ignoresTls(URI endpoint) {
-        boolean hasSecureScheme = form.securePort() != 0;
-        return !logsIn() || (hasSecureScheme && form.scheme().equalsIgnoreCase(endpoint.getScheme()));
+        return form.scheme().equalsIgnoreCase(endpoint.getScheme());
     }
 }
