@@ -21,7 +21,7 @@ class RegisterCommandTest {
     void keepsRegistrationUntilStopped() {
         try (MockRegistry registry = MockRegistry.start();
                 Terminal.Running register = terminal.start(
-                        ("register order-service --port 8080 --host localhost --id o-1 --version 1.4.0 --env prod"
+                        ("register order-service --port 8080 --host localhost --no-port-check --id o-1 --version 1.4.0 --env prod"
                                         + " --zone eu-1a --weight 50 --metadata team=shop --registry " + registry.uri())
                                 .split(" "))) {
             terminal.awaitOut("registered");
