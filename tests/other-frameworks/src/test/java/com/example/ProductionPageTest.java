@@ -18,10 +18,11 @@ class ProductionPageTest {
                 "apps/quarkus/src/main/java/com/example/RollcallLifecycle.java",
                 "apps/quarkus/src/main/java/com/example/Calls.java",
                 "apps/quarkus/src/main/java/com/example/Orders.java",
+                "apps/quarkus/src/test/java/com/example/RegistryResource.java",
                 "apps/quarkus/src/main/resources/application.properties",
                 "apps/micronaut/src/main/java/com/example/Rollcalls.java",
                 "apps/micronaut/src/main/java/com/example/RollcallLifecycle.java",
-                "apps/micronaut/src/main/java/com/example/RollcallFilter.java",
+                "apps/micronaut/src/main/java/com/example/Calls.java",
                 "apps/micronaut/src/main/java/com/example/Orders.java",
                 "apps/micronaut/src/main/resources/application.properties"
             })

@@ -6,7 +6,9 @@ import io.micronaut.http.client.annotation.Client;
 import io.micronaut.scheduling.TaskExecutors;
 import io.micronaut.scheduling.annotation.ExecuteOn;
 import io.micronaut.serde.annotation.Serdeable;
+import io.rollcall.call.CallRequest;
 import jakarta.inject.Inject;
+import java.io.IOException;
 import reactor.core.publisher.Mono;
 
 @Controller("/orders")
@@ -14,21 +16,26 @@ class Orders {
     @Serdeable
     record User(String name) {}
 
-    @Client("http://user-service")
+    // The parameter url replaces this address in each call.
+    @Client("http://localhost")
     interface Users {
-        @Get("/users/{id}") User find(int id);
-        @Get("/users/{id}") Mono<User> findLater(int id);
+        @Get("{+url}/users/{id}") User find(String url, int id);
+        @Get("{+url}/users/{id}") Mono<User> findLater(String url, int id);
     }
 
+    @Inject Calls calls;
     @Inject Users users;
 
     @Get @ExecuteOn(TaskExecutors.BLOCKING)
-    String get() {
-        return users.find(42).name();
+    String get() throws IOException {
+        CallRequest request = CallRequest.http("GET", "/users/42");
+        return calls.call("user-service", request, url -> users.find(url, 42)).name();
     }
 
     @Get("/reactive")
     Mono<String> getLater() {
-        return users.findLater(42).map(User::name);
+        CallRequest request = CallRequest.http("GET", "/users/42");
+        return calls.mono("user-service", request, url -> users.findLater(url, 42))
+                .map(User::name);
     }
 }

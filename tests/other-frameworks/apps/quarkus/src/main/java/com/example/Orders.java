@@ -7,6 +7,7 @@ import jakarta.inject.Inject;
 import jakarta.ws.rs.GET;
 import jakarta.ws.rs.Path;
 import java.io.IOException;
+import org.eclipse.microprofile.rest.client.annotation.RegisterClientHeaders;
 import org.eclipse.microprofile.rest.client.inject.RegisterRestClient;
 import org.eclipse.microprofile.rest.client.inject.RestClient;
 
@@ -16,6 +17,7 @@ public class Orders {
 
     // Quarkus requires a base URI, which the @Url of each call replaces.
     @RegisterRestClient(baseUri = "http://localhost")
+    @RegisterClientHeaders
     @Path("/users/{id}")
     public interface Users {
         @GET User find(@Url String url, int id);

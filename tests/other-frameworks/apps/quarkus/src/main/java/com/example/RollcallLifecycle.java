@@ -14,27 +14,30 @@ import jakarta.enterprise.inject.Disposes;
 import jakarta.enterprise.inject.Produces;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
-import org.eclipse.microprofile.config.Config;
+import org.eclipse.microprofile.config.inject.ConfigProperty;
 import org.eclipse.microprofile.health.HealthCheck;
 import org.eclipse.microprofile.health.HealthCheckResponse;
 import org.eclipse.microprofile.health.Readiness;
 
 @Singleton
 class RollcallLifecycle {
-    @Inject Config config;
+    @ConfigProperty(name = "rollcall.registry") String registry;
+    @ConfigProperty(name = "rollcall.env") String env;
+    @ConfigProperty(name = "quarkus.application.name") String name;
+    @ConfigProperty(name = "quarkus.application.version") String version;
     @Inject HttpServer server;
 
     @Produces @Singleton @Startup
     Rollcall create(MeterRegistry meters) {
-        return Rollcalls.create(get("rollcall.registry"), meters);
+        return Rollcalls.create(registry, meters);
     }
 
     // In StartupEvent, the port is still closed.
     void register(@ObservesAsync HttpServerStart event, Rollcall rollcall) {
-        rollcall.register(ServiceInstance.named(get("quarkus.application.name"))
+        rollcall.register(ServiceInstance.named(name)
                 .port(server.getPort())
-                .version(get("quarkus.application.version"))
-                .env(get("rollcall.env"))
+                .version(version)
+                .env(env)
                 .build());
     }
 
@@ -52,9 +55,5 @@ class RollcallLifecycle {
 
     void close(@Disposes Rollcall rollcall) {
         rollcall.close();
-    }
-
-    private String get(String name) {
-        return config.getValue(name, String.class);
     }
 }

@@ -2,11 +2,13 @@ package com.example;
 
 import static com.github.tomakehurst.wiremock.client.WireMock.aResponse;
 import static com.github.tomakehurst.wiremock.client.WireMock.get;
+import static com.github.tomakehurst.wiremock.client.WireMock.havingExactly;
 import static com.github.tomakehurst.wiremock.client.WireMock.okJson;
 import static com.github.tomakehurst.wiremock.client.WireMock.serviceUnavailable;
 import static com.github.tomakehurst.wiremock.core.WireMockConfiguration.options;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import com.github.tomakehurst.wiremock.WireMockServer;
 import com.github.tomakehurst.wiremock.client.ResponseDefinitionBuilder;
@@ -18,6 +20,7 @@ import io.rollcall.mock.MockRegistry;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
+import java.net.URLConnection;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,6 +31,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 @QuarkusTest
 @WithTestResource(RegistryResource.class)
 class OrdersTest {
+    private static final String TOKEN = "Bearer test";
+
     private final List<WireMockServer> stubs = new ArrayList<>();
 
     MockRegistry registry;
@@ -53,6 +58,17 @@ class OrdersTest {
         checkCallsBeside(aResponse().withFault(Fault.EMPTY_RESPONSE), path);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"/orders", "/orders/reactive"})
+    void doesNotRetryResponseWithUnexpectedJson(String path) {
+        addUserService(okJson("{\"name\":{\"first\":\"Ada\"}}"));
+        addUserService(okJson("{\"name\":{\"first\":\"Ada\"}}"));
+
+        assertThrows(IOException.class, () -> read(path));
+
+        assertEquals(1, stubs.stream().mapToInt(stub -> stub.getAllServeEvents().size()).sum());
+    }
+
     private void checkCallsBeside(ResponseDefinitionBuilder failure, String path) throws IOException {
         addUserService(okJson("{\"name\":\"Ada\"}"));
         WireMockServer brokenInstance = addUserService(failure);
@@ -67,13 +83,15 @@ class OrdersTest {
         WireMockServer stub = new WireMockServer(options().bindAddress("127.0.0.1").dynamicPort());
         stubs.add(stub);
         stub.start();
-        stub.stubFor(get("/users/42").willReturn(response));
+        stub.stubFor(get("/users/42").withHeader("Authorization", havingExactly(TOKEN)).willReturn(response));
         registry.add("user-service", "http://127.0.0.1:" + stub.port());
         return stub;
     }
 
     private String read(String path) throws IOException {
-        try (InputStream body = application.resolve(path).toURL().openStream()) {
+        URLConnection connection = application.resolve(path).toURL().openConnection();
+        connection.setRequestProperty("Authorization", TOKEN);
+        try (InputStream body = connection.getInputStream()) {
             return new String(body.readAllBytes(), StandardCharsets.UTF_8);
         }
     }
