@@ -20,13 +20,15 @@ final class ColdInstance implements Experiment {
     private static final int JOINS = 5;
     private static final Duration TURN_DURATION = Duration.ofSeconds(4);
     private static final double CALLS_PER_SECOND = 0.6 * INSTANCES * Instance.CAPACITY;
-    private static final double MAX_P99_RATIO = 1.25;
+    /** Leaves room for noise, because only four calls of a turn are slower than its p99. */
+    private static final double MAX_P99_RATIO = 1.5;
 
     @Override
     public List<MeasuredValue> run(Consumer<String> progress) throws Exception {
         try (Fleet fleet = Fleet.startAndWarmUp(INSTANCES, Work.calibrate());
                 Caller rollcall = new RollcallCaller();
                 Caller plainCaller = new PickingCaller("OkHttp, round robin", new Picker.RoundRobin())) {
+            fleet.saturateUntilWarm();
             List<MeasuredValue> rollcallResults = new ArrayList<>();
             List<MeasuredValue> plainResults = new ArrayList<>();
             for (int join = 1; join <= JOINS; join++) {

@@ -1,15 +1,23 @@
 package io.rollcall.benchmarks.overload;
 
 import io.rollcall.benchmarks.machine.ServerProcess;
+import io.rollcall.benchmarks.machine.Workers;
+import io.rollcall.time.TimeSource;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /** The instances of one service, each in a separate process. This class is not thread-safe. */
 final class Fleet implements AutoCloseable {
+    /** The share of its nominal capacity that a fleet with warm JVMs reaches. */
+    static final double WARM_SHARE = 0.95;
+
+    private static final int MAX_SATURATIONS = 20;
+    private static final Duration SATURATION = Duration.ofSeconds(3);
     private static final double WARM_UP_LOAD = 0.8;
     private static final Duration WARM_UP = Duration.ofSeconds(8);
 
@@ -40,6 +48,30 @@ final class Fleet implements AutoCloseable {
             fleet.close();
             throw e;
         }
+    }
+
+    /** Saturates the instances until their JVMs are warm, and returns the requests per second that they then serve. */
+    double saturateUntilWarm() throws Exception {
+        double capacity = 0;
+        for (int i = 0; i < MAX_SATURATIONS && capacity < WARM_SHARE * processes.size() * Instance.CAPACITY; i++) {
+            capacity = measureCapacity();
+        }
+        return capacity;
+    }
+
+    private double measureCapacity() throws Exception {
+        TimeSource time = TimeSource.system();
+        AtomicInteger calls = new AtomicInteger();
+        long startNanos = time.nanoTime();
+        try (Caller caller = new PickingCaller("capacity", new Picker.RoundRobin())) {
+            caller.update(ports());
+            Workers.run(3 * processes.size() * Instance.WORKERS, _ -> {
+                while (time.nanoTime() - startNanos < SATURATION.toNanos()) {
+                    calls.addAndGet(Traffic.callForStatus(() -> caller.call(Instance.QUEUEING_PATH)) == 200 ? 1 : 0);
+                }
+            });
+        }
+        return calls.get() / ((time.nanoTime() - startNanos) / 1e9);
     }
 
     /** Returns the typical CPU time of a call, in milliseconds. */
