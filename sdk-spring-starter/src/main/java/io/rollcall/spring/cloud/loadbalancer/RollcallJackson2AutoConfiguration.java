@@ -80,6 +80,9 @@ final class RollcallJackson2AutoConfiguration {
         BuilderProxy.Hooks<T> hooks = new BuilderProxy.Hooks<>() {
             @Override
             public T beforeBuild(T builder) {
+                if (hasWarned.get()) {
+                    return builder; // The check builds a second client, and has nothing more to report.
+                }
                 try {
                     check.accept(builder);
                 } catch (InvalidSettingException e) {
