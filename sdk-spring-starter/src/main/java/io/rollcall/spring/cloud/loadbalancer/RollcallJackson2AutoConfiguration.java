@@ -86,7 +86,7 @@ final class RollcallJackson2AutoConfiguration {
                 try {
                     check.accept(builder);
                 } catch (InvalidSettingException e) {
-                    if (!context.isRunning()) {
+                    if (!context.isRunning() && !context.isClosed()) {
                         throw e;
                     }
                     if (!hasWarned.getAndSet(true)) {

@@ -7,12 +7,14 @@ import com.fasterxml.jackson.databind.PropertyNamingStrategies;
 import com.fasterxml.jackson.databind.annotation.JsonNaming;
 import io.rollcall.spring.InvalidSettingException;
 import io.rollcall.testing.HttpInstance;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiConsumer;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.SmartInitializingSingleton;
+import org.springframework.beans.factory.support.DefaultListableBeanFactory;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.jackson.autoconfigure.JacksonAutoConfiguration;
 import org.springframework.boot.restclient.RestTemplateBuilder;
@@ -102,6 +104,19 @@ class Jackson2ApplicationTest {
             assertThat(post(context.getBean("rest", RestClient.Builder.class))).isEqualTo(CAMEL_CASE);
             assertThat(post(context.getBean("web", WebClient.Builder.class))).isEqualTo(CAMEL_CASE);
         });
+    }
+
+    @Test
+    void clientThatIsBuiltDuringShutdownKeepsWorking() {
+        List<String> responses = new ArrayList<>();
+
+        application.withUserConfiguration(PlainBuilders.class).run(context -> {
+            RestClient.Builder builder = context.getBean("rest", RestClient.Builder.class);
+            DefaultListableBeanFactory beans = (DefaultListableBeanFactory) context.getBeanFactory();
+            beans.registerDisposableBean("farewell", () -> responses.add(post(builder)));
+        });
+
+        assertThat(responses).containsExactly(CAMEL_CASE);
     }
 
     @Test
