@@ -5,6 +5,7 @@ import io.rollcall.RollcallBuilder;
 import io.rollcall.spring.InvalidSettingException;
 import io.rollcall.spring.RollcallConnectionDetails;
 import io.rollcall.spring.RollcallProperties;
+import io.rollcall.spring.internal.call.RegistryKind;
 import io.rollcall.spring.internal.config.ConnectionConfigurer;
 import io.rollcall.spring.internal.dev.DevRegistry;
 import io.rollcall.spring.internal.migration.OldClientDefaults;
@@ -68,7 +69,8 @@ record RegistryConfigurer(
         applyDefaultRegistry(builder);
         // The training run of an image build has no secrets, and replaces the registry with a list.
         List<String> urls = InternalRollcall.settings(builder).registryUrls();
-        if (tlsFailure != null && (urls.isEmpty() || !urls.stream().allMatch(url -> url.matches("(static|file):.*")))) {
+        boolean usesList = !urls.isEmpty() && urls.stream().allMatch(url -> RegistryKind.of(url) == RegistryKind.LIST);
+        if (tlsFailure != null && !usesList) {
             throw tlsFailure;
         }
     }

@@ -12,6 +12,7 @@ import io.rollcall.mock.instance.RegisteredStatus;
 import io.rollcall.mock.instance.RegistrationRequest;
 import io.rollcall.spring.autoconfigure.RollcallAutoConfiguration;
 import io.rollcall.spring.autoconfigure.RollcallRegistrationAutoConfiguration;
+import io.rollcall.spring.internal.call.RegistryKind;
 import io.rollcall.spring.testing.Fleet;
 import io.rollcall.testing.LongTimeouts;
 import java.util.List;
@@ -111,7 +112,7 @@ class RollcallDiscoveryClientTest {
         "http://consul:8500, false"
     })
     void omitsSchemeLikeStarterOfRegistry(String registryUrl, boolean omitsScheme) {
-        assertThat(CloudCatalog.omitsScheme(registryUrl)).isEqualTo(omitsScheme);
+        assertThat(RegistryKind.of(registryUrl).omitsScheme()).isEqualTo(omitsScheme);
     }
 
     @Test

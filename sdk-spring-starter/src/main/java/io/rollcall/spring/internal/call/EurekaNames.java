@@ -12,7 +12,7 @@ public final class EurekaNames {
 
     /** Returns whether the primary registry is Eureka. */
     public static boolean areUsed(Rollcall rollcall) {
-        return rollcall.discoveryRegistries().stream().limit(1).anyMatch(url -> url.matches("(?i)eurekas?:.*"));
+        return RegistryKind.ofPrimary(rollcall) == RegistryKind.EUREKA;
     }
 
     /**

@@ -16,9 +16,7 @@ public enum MetadataFormat {
 
     /** Returns the format for the primary registry. */
     public static MetadataFormat of(Rollcall rollcall) {
-        boolean isNacos =
-                rollcall.discoveryRegistries().stream().limit(1).anyMatch(url -> url.matches("(?i)nacoss?:.*"));
-        return isNacos ? NACOS : PLAIN;
+        return RegistryKind.ofPrimary(rollcall) == RegistryKind.NACOS ? NACOS : PLAIN;
     }
 
     Map<String, String> metadataOf(ServiceInstance instance) {
