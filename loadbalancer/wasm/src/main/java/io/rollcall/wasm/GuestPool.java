@@ -83,14 +83,6 @@ final class GuestPool {
         return null;
     }
 
-    int countGuests() {
-        int count = 0;
-        for (GuestSlot slot : slots) {
-            count += slot.guest == null ? 0 : 1;
-        }
-        return count;
-    }
-
     /** Holds one module instance. The slot is padded to prevent false sharing. */
     private static final class GuestSlot extends LeadingPadding {
         private static final VarHandle ACQUIRED;

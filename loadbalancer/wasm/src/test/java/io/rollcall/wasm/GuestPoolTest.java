@@ -14,7 +14,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Queue;
 import java.util.Set;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -31,11 +33,12 @@ class GuestPoolTest {
         GuestPool guests = new GuestPool(4);
         GuestPool.Task task = task();
         CountDownLatch startSignal = new CountDownLatch(1);
+        Queue<Integer> rows = new ConcurrentLinkedQueue<>();
         List<Thread> threads = IntStream.range(0, 100)
                 .mapToObj(i -> new Thread(() -> {
                     await(startSignal);
                     for (int pick = 0; pick < 10; pick++) {
-                        assertThat(guests.pick(task, random.nextLong(), 0)).isBetween(-1, 9);
+                        rows.add(guests.pick(task, random.nextLong(), 0));
                     }
                 }))
                 .toList();
@@ -46,7 +49,10 @@ class GuestPoolTest {
             thread.join();
         }
 
-        assertThat(guests.countGuests()).isBetween(1, 4);
+        assertThat(rows)
+                .hasSize(1_000)
+                .allMatch(row -> row >= GuestPool.NO_PICK && row < 10)
+                .anyMatch(row -> row != GuestPool.NO_PICK);
         assertThat(task.module().failure()).isNull();
     }
 

@@ -111,11 +111,15 @@ class ManyServicesTest {
         servicesInUse.add("a");
         backend.watch(SERVICES, listener);
         eventually(() -> blockingServices().contains("a"));
-        AGENT.server().stubFor(listOf("b").willReturn(aResponse().withFault(Fault.EMPTY_RESPONSE)));
+        AGENT.server()
+                .stubFor(listOf("b")
+                        .withQueryParam("index", matching("7"))
+                        .willReturn(aResponse().withFault(Fault.EMPTY_RESPONSE)));
 
         servicesInUse.add("b");
 
-        eventually(() -> backend.queryLimit() == 1);
+        RequestPatternBuilder poll = requestsFor("b").withQueryParam("node-meta", matching(".+"));
+        eventually(() -> !AGENT.server().findAll(poll).isEmpty());
         assertThat(listener.ends()).isZero();
     }
 

@@ -3,21 +3,24 @@ package io.rollcall.spring;
 import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
 
 import io.rollcall.Rollcall;
+import io.rollcall.event.InstrumentationListener;
+import io.rollcall.event.RegistryCallEvent;
 import io.rollcall.mock.MockRegistry;
-import io.rollcall.mock.instance.RegisteredInstance;
-import io.rollcall.mock.instance.RegistrationRequest;
-import io.rollcall.mock.request.RecordedRequest;
 import io.rollcall.mock.request.RequestPattern;
 import io.rollcall.spring.autoconfigure.RollcallAutoConfiguration;
 import io.rollcall.spring.autoconfigure.RollcallRegistrationAutoConfiguration;
-import io.rollcall.spring.internal.dev.EmbeddedRegistry;
 import io.rollcall.spring.internal.diagnostics.InvalidSettingFailureAnalyzer;
 import io.rollcall.spring.testing.Fleet;
 import io.rollcall.testing.process.ServerProcess;
+import java.net.ConnectException;
+import java.net.Socket;
+import java.net.URI;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.parallel.Isolated;
@@ -40,6 +43,7 @@ import org.springframework.mock.env.MockEnvironment;
 @ExtendWith(OutputCaptureExtension.class)
 @Isolated("reads what the process prints")
 class DevRegistryTest {
+    private static final String STARTED = "Started a development registry";
 
     private final ApplicationContextRunner app = new ApplicationContextRunner()
             .withConfiguration(
@@ -49,45 +53,33 @@ class DevRegistryTest {
             app.withClassLoader(new FilteredClassLoader(MockRegistry.class));
 
     @Test
-    void isStartedAndUsedIfNoRegistryIsConfigured() {
-        app.run(context -> {
-            registry(context)
-                    .register(RegistrationRequest.of("user-service", "10.0.0.1", 8080)
-                            .build());
-
-            assertThat(context.getBean(Rollcall.class).services()).containsExactly("user-service");
-        });
+    void isStartedAndUsedIfNoRegistryIsConfigured(CapturedOutput output) {
+        app.run(context -> assertUsesStartedRegistry(context, output));
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"rollcall.registry=http://localhost:9", "rollcall.enabled=false"})
-    void isNotStartedWithARegistryOrWithoutRollcall(String property) {
-        app.withPropertyValues(property)
-                .run(context -> assertThat(isStarted(context)).isFalse());
+    void isNotStartedWithARegistryOrWithoutRollcall(String property, CapturedOutput output) {
+        assertStartsNoRegistry(app.withPropertyValues(property), output);
     }
 
     @Test
-    void isNotStartedIfACustomizerNamesARegistry() {
-        app.withBean(RollcallBuilderCustomizer.class, () -> builder -> builder.registry("http://localhost:9"))
-                .run(context -> assertThat(isStarted(context)).isFalse());
+    void isNotStartedIfACustomizerNamesARegistry(CapturedOutput output) {
+        assertStartsNoRegistry(
+                app.withBean(RollcallBuilderCustomizer.class, () -> builder -> builder.registry("http://localhost:9")),
+                output);
     }
 
     @Test
-    void isNotStartedWithCustomRollcallBean() {
-        app.withBean("mine", Rollcall.class, () -> Rollcall.connect("http://localhost:9"))
-                .run(context -> assertThat(isStarted(context)).isFalse());
+    void isNotStartedWithCustomRollcallBean(CapturedOutput output) {
+        assertStartsNoRegistry(
+                app.withBean("mine", Rollcall.class, () -> Rollcall.connect("http://localhost:9")), output);
     }
 
     @Test
-    void replacesConfiguredRegistryIfRequired() {
+    void replacesConfiguredRegistryIfRequired(CapturedOutput output) {
         app.withPropertyValues("rollcall.registry=http://localhost:9", "rollcall.dev-registry.enabled=true")
-                .run(context -> {
-                    registry(context)
-                            .register(RegistrationRequest.of("user-service", "10.0.0.1", 8080)
-                                    .build());
-
-                    assertThat(context.getBean(Rollcall.class).services()).containsExactly("user-service");
-                });
+                .run(context -> assertUsesStartedRegistry(context, output));
     }
 
     @ParameterizedTest
@@ -103,7 +95,7 @@ class DevRegistryTest {
                             "rollcall.drain-delay=0s")
                     .run(context -> {
                         Rollcall rollcall = context.getBean(Rollcall.class);
-                        await().until(() -> services(registry(context)).contains("caller"));
+                        await().until(() -> rollcall.services().contains("caller"));
                         rollcall.service("user-service").awaitInstances(1, AWAIT_TIMEOUT);
                     });
 
@@ -147,7 +139,7 @@ class DevRegistryTest {
         int port = ServerProcess.freePort();
 
         app.withPropertyValues("rollcall.dev-registry.port=" + port)
-                .run(context -> assertThat(registry(context).port()).isEqualTo(port));
+                .run(context -> assertThat(registryUrl(context)).hasPort(port));
     }
 
     @Test
@@ -172,31 +164,38 @@ class DevRegistryTest {
     }
 
     @Test
-    void logsWebUiUrlAndServesItUntilApplicationStops(CapturedOutput output) {
-        ConfigurableApplicationContext shop = start("shop");
-        MockRegistry registry = registry(shop);
-        await().until(() -> services(registry).equals(List.of("shop")));
-        assertThat(output).contains("Started a development registry").contains(registry.uri() + "/");
+    void stopsOnlyAfterApplicationHasDeregistered() {
+        List<RegistryCallEvent> calls = new CopyOnWriteArrayList<>();
+        InstrumentationListener listener = new InstrumentationListener() {
+            @Override
+            public void onRegistryCall(RegistryCallEvent event) {
+                calls.add(event);
+            }
+        };
+        int port = ServerProcess.freePort();
 
-        shop.close();
+        app.withBean(RollcallBuilderCustomizer.class, () -> builder -> builder.listener(listener))
+                .withPropertyValues(
+                        "rollcall.dev-registry.port=" + port, "rollcall.instance.port=7001", "rollcall.drain-delay=0s")
+                .run(context -> await().until(() -> services(context).contains("caller")));
 
-        assertThat(registry.requests(RequestPattern.deregister("shop")))
-                .extracting(RecordedRequest::status)
-                .containsExactly(204);
-        assertThat(registry.running()).isFalse();
+        assertThat(calls)
+                .filteredOn(call -> call.operation() == RegistryCallEvent.Operation.DEREGISTER)
+                .singleElement()
+                .returns(null, RegistryCallEvent::failure);
+        assertThatExceptionOfType(ConnectException.class).isThrownBy(() -> new Socket("127.0.0.1", port).close());
     }
 
     @Test
     void startsSeparateRegistryPerApplication() {
         try (ConfigurableApplicationContext orders = start("orders");
                 ConfigurableApplicationContext users = start("users")) {
-            await().until(() -> services(registry(orders)).equals(List.of("orders")));
-            await().until(() -> services(registry(users)).equals(List.of("users")));
+            await().until(() -> services(orders).equals(List.of("orders")));
+            await().until(() -> services(users).equals(List.of("users")));
 
             orders.close();
 
-            assertThat(registry(users).running()).isTrue();
-            assertThat(users.getBean(Rollcall.class).services()).containsExactly("users");
+            assertThat(services(users)).containsExactly("users");
         }
     }
 
@@ -211,19 +210,22 @@ class DevRegistryTest {
                 .run();
     }
 
-    private static List<String> services(MockRegistry registry) {
-        return registry.instances().stream()
-                .map(RegisteredInstance::serviceName)
-                .toList();
+    private static List<String> services(ApplicationContext context) {
+        return context.getBean(Rollcall.class).services();
     }
 
-    private static MockRegistry registry(ApplicationContext context) {
-        return context.getBean(EmbeddedRegistry.class).runningRegistry().orElseThrow();
+    private static URI registryUrl(ApplicationContext context) {
+        return URI.create(context.getBean(Rollcall.class).discoveryRegistries().getFirst());
     }
 
-    private static boolean isStarted(ApplicationContext context) {
-        return context.getBeanProvider(EmbeddedRegistry.class).stream()
-                .anyMatch(registry -> registry.runningRegistry().isPresent());
+    private static void assertUsesStartedRegistry(ApplicationContext context, CapturedOutput output) {
+        assertThat(output).contains(STARTED).contains(registryUrl(context) + "/");
+        assertThat(services(context)).isEmpty();
+    }
+
+    private static void assertStartsNoRegistry(ApplicationContextRunner runner, CapturedOutput output) {
+        runner.run(context -> assertThat(context).hasNotFailed());
+        assertThat(output).doesNotContain(STARTED);
     }
 
     private static FailureAnalysis analyzeFailure(AssertableApplicationContext context) {

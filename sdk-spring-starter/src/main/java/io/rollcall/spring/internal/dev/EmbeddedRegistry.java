@@ -6,7 +6,6 @@ import io.rollcall.mock.PortUnavailableException;
 import io.rollcall.spring.InvalidSettingException;
 import io.rollcall.spring.internal.config.PropertyApplier;
 import java.net.URI;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -49,11 +48,6 @@ public final class EmbeddedRegistry implements DevRegistry, AutoCloseable {
                     server.uri());
         }
         return server.uri();
-    }
-
-    /** Returns the registry, or an empty optional if it has not been started. */
-    public synchronized Optional<MockRegistry> runningRegistry() {
-        return Optional.ofNullable(registry);
     }
 
     private static MockRegistry startOn(int port) {
