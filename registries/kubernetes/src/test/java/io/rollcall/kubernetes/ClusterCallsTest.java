@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import okhttp3.Call;
 import okhttp3.OkHttpClient;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -64,12 +65,20 @@ class ClusterCallsTest {
             try (ConstantCaller first =
                             new ConstantCaller(rollcall.httpClient(), "http://" + app + "/", rollcallTally);
                     ConstantCaller second =
-                            new ConstantCaller(new OkHttpClient(), "http://" + address + "/", serviceTally)) {
+                            new ConstantCaller(createPlainClient(), "http://" + address + "/", serviceTally)) {
                 awaitCalls(100);
                 RealCluster.run("app=" + app + "\n" + script);
                 awaitCalls(600);
             }
         }
+    }
+
+    /** Like Rollcall, this client retries a GET after a lost connection, but no POST that a pod may have processed. */
+    private static Call.Factory createPlainClient() {
+        OkHttpClient retrying = new OkHttpClient();
+        OkHttpClient notRetrying =
+                retrying.newBuilder().retryOnConnectionFailure(false).build();
+        return request -> (request.method().equals("GET") ? retrying : notRetrying).newCall(request);
     }
 
     private void finishScenario(String label, String app) throws IOException {

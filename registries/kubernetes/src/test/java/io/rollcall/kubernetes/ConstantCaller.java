@@ -7,14 +7,14 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import okhttp3.OkHttpClient;
+import okhttp3.Call;
 import okhttp3.Request;
 import okhttp3.RequestBody;
 import okhttp3.Response;
 
 /** Starts a call every 25 ms until it is closed. Every second call is a POST. This class is thread-safe. */
 final class ConstantCaller implements AutoCloseable {
-    private final OkHttpClient http;
+    private final Call.Factory http;
     private final Tally tally;
     private final ScheduledExecutorService pacer = Executors.newSingleThreadScheduledExecutor();
     private final ExecutorService threads = Executors.newCachedThreadPool();
@@ -38,7 +38,7 @@ final class ConstantCaller implements AutoCloseable {
         }
     }
 
-    ConstantCaller(OkHttpClient http, String url, Tally tally) {
+    ConstantCaller(Call.Factory http, String url, Tally tally) {
         this.http = http;
         this.tally = tally;
         Request get = new Request.Builder().url(url).build();
