@@ -17,7 +17,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** A process of the test application. Thread-safe. */
 final class Application extends Workload implements AutoCloseable {
-    static final Path MODULE = Path.of("../spring-apps/boot-4.1-production");
+    static final Path MODULE = Path.of("../spring-apps/boot-4.2-production");
 
     /** These options save CPU time at startup, by avoiding full collections and the verification of classes. */
     static final List<String> JVM_OPTIONS = List.of(

@@ -1,7 +1,0 @@
-package io.rollcall.readme.guide;
-
-import org.springframework.boot.autoconfigure.SpringBootApplication;
-
-/** The configuration that {@code @SpringBootTest} finds. */
-@SpringBootApplication
-public class OrderApplication {}

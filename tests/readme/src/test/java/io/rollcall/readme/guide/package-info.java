@@ -1,4 +1,0 @@
-/**
- * The application that the Spring recipes of docs/guides/testing.md test. The recipes are compiled into this package.
- */
-package io.rollcall.readme.guide;
