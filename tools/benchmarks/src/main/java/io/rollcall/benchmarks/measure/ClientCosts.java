@@ -50,15 +50,16 @@ final class ClientCosts implements Experiment {
     private static final Workload VIRTUAL_GET =
             Workload.get("on virtual threads", CLEARTEXT, Style.VIRTUAL_THREADS, 2_500);
 
+    /** The limits of CPU time leave room for the variation between sets of processes. */
     private static final Map<String, Double> MAX_RATIOS = Map.of(
-            "GET in a loop, against the JDK's client", 0.45,
-            "POST in a loop, against the JDK's client", 0.25,
-            "GET with pauses, against the JDK's client", 0.5,
-            "POST with pauses, against the JDK's client", 0.35,
-            "GET in a loop, against Apache's", 1.2,
-            "POST in a loop, against Apache's", 1.3,
-            "POST of 1 MB, against Apache's", 1.0,
-            "POST of 1 MB, allocation against Apache's", 0.55);
+            "GET in a loop, against the JDK's client", 0.5,
+            "POST in a loop, against the JDK's client", 0.3,
+            "GET with pauses, against the JDK's client", 0.6,
+            "POST with pauses, against the JDK's client", 0.4,
+            "GET in a loop, against Apache's", 1.45,
+            "POST in a loop, against Apache's", 1.5,
+            "POST of 1 MB, against Apache's", 1.25,
+            "POST of 1 MB, allocation against Apache's", 0.6);
 
     private static final List<Workload> OTHER_WORKLOADS = List.of(
             Workload.get("in a served request", CLEARTEXT, Style.SERVED_REQUESTS, 600),

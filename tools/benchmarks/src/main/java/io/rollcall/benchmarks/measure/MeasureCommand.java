@@ -35,8 +35,8 @@ public final class MeasureCommand extends ExperimentsCommand {
         EXPERIMENTS.put("heartbeats", new HeartbeatingFleet());
         EXPERIMENTS.put("background", new BackgroundWork(null));
         EXPERIMENTS.put("eureka-deltas", new EurekaDeltas(null));
-        EXPERIMENTS.put("start", new Start(false, null));
-        EXPERIMENTS.put("start-cloud", new Start(true, null));
+        EXPERIMENTS.put("start", Start.ofRollcall());
+        EXPERIMENTS.put("start-cloud", Start.comparedWithSpringCloud());
         EXPERIMENTS.put("restart", new Restart());
         EXPERIMENTS.put("failover", new Failover(null));
         ServiceLoader.load(PeerExperiment.class).forEach(experiment -> EXPERIMENTS.put(experiment.name(), experiment));
@@ -66,6 +66,6 @@ public final class MeasureCommand extends ExperimentsCommand {
         EXPERIMENTS.put("background", new BackgroundWork(folder.toAbsolutePath()));
         EXPERIMENTS.put("eureka-deltas", new EurekaDeltas(folder.toAbsolutePath()));
         EXPERIMENTS.put("failover", new Failover(folder.toAbsolutePath()));
-        EXPERIMENTS.put("start", new Start(false, folder.toAbsolutePath()));
+        EXPERIMENTS.put("start", Start.comparedWith(folder.toAbsolutePath()));
     }
 }

@@ -1,55 +1,54 @@
 package io.rollcall.benchmarks.measure;
 
-import io.rollcall.benchmarks.machine.Delay;
 import io.rollcall.time.TimeSource;
 import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
-import java.util.function.IntPredicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The startup cost of one application. Unlike elapsed time, CPU time and class counts are reliable on a busy machine.
+ * The cost of one application until its first response. Unlike elapsed time, the class count is reliable on a busy
+ * machine.
  *
- * @param mainNanos the CPU time of the main thread when Spring Boot reports that the application has started
- * @param cpuNanos the CPU time of all threads when the application has started
- * @param classes the number of loaded classes when the application has started
- * @param discoveryNanos the time from the start of the process until callers discover the application
+ * @param mainNanos the CPU time of the main thread
+ * @param cpuNanos the CPU time of all threads
+ * @param classes the number of loaded classes
+ * @param elapsedNanos the time since the start of the process
  */
-record StartedApplication(double mainNanos, double cpuNanos, double classes, double discoveryNanos) {
+record StartedApplication(double mainNanos, double cpuNanos, double classes, double elapsedNanos) {
 
-    /**
-     * Starts the application, waits until callers discover it, and stops it.
-     *
-     * @param isDiscovered tests whether callers have discovered the application on a given port
-     * @param log the file that receives the application's output
-     */
-    static StartedApplication run(List<String> command, IntPredicate isDiscovered, Path log)
+    /** Starts the application, sends it a GET for {@code path}, and stops it. Its log is written to {@code folder}. */
+    static StartedApplication run(Path folder, Path jar, List<String> options, String path)
             throws IOException, InterruptedException {
         TimeSource time = TimeSource.system();
         long startNanos = time.nanoTime();
-        try (SpringProcess application = SpringProcess.start(command, log)) {
+        try (SpringProcess application = SpringProcess.start(folder, jar.toString(), options)) {
             application.awaitStart();
+            get(application, path);
+            long elapsedNanos = time.nanoTime() - startNanos;
             long pid = application.process().pid();
-            // The process is suspended while its counters are read.
-            long suspendNanos = time.nanoTime();
-            runCommand("kill", "-STOP", Long.toString(pid));
-            double mainNanos = readMainThreadCpuNanos(pid);
-            Duration cpu = application.cpuTime();
-            long classes = countLoadedClasses(pid);
-            runCommand("kill", "-CONT", Long.toString(pid));
-            startNanos += time.nanoTime() - suspendNanos;
-            int port = application.awaitPort();
-            while (!isDiscovered.test(port)) {
-                Delay.sleep(Duration.ofMillis(5));
-            }
-            return new StartedApplication(mainNanos, cpu.toNanos(), classes, time.nanoTime() - startNanos);
+            runCommand("kill", "-STOP", Long.toString(pid)); // The counters must not change while they are read.
+            return new StartedApplication(
+                    readMainThreadCpuNanos(pid),
+                    application.cpuTime().toNanos(),
+                    countLoadedClasses(pid),
+                    elapsedNanos);
+        }
+    }
+
+    private static void get(SpringProcess application, String path) throws IOException, InterruptedException {
+        URI url = URI.create("http://127.0.0.1:" + application.awaitPort() + path);
+        try (InputStream body = url.toURL().openStream()) {
+            body.readAllBytes();
+        } catch (IOException e) {
+            throw new IOException("A call failed. The application printed:\n" + Files.readString(application.log()), e);
         }
     }
 

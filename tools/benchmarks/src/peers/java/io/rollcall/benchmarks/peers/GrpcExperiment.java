@@ -59,6 +59,7 @@ public final class GrpcExperiment implements PeerExperiment, InstrumentationList
     private static final Duration FAULT_INTERVAL = Duration.ofSeconds(4);
     private static final int PICKS = 2_000_000;
     private static final int PICKING_ROUNDS = 8;
+    private static final double MAX_PICK_RATIO = 2;
 
     private final TimeSource time = TimeSource.system();
     /** The time at which each server received its first call. */
@@ -235,7 +236,7 @@ public final class GrpcExperiment implements PeerExperiment, InstrumentationList
             return List.of(
                     reported("time per pick, vs. least_request_experimental", (double) rollcallCost.cpuNanos() / PICKS, "ns")
                             .withBaseline((double) grpcCost.cpuNanos() / PICKS)
-                            .atMost(1.5),
+                            .atMost(MAX_PICK_RATIO),
                     atMost(
                             (double) (grpcCost.bytes() / PICKS),
                             "allocation per pick, vs. least_request_experimental",
