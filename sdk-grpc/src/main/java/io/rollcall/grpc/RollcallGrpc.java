@@ -37,6 +37,11 @@ import java.util.Objects;
  * An instance is not ejected for being {@code NOT_SERVING}, never completing a connection, or lacking the gRPC port. A
  * call in {@code Context.current().fork()} does not inherit the deadline.
  *
+ * <p>If a service config names another policy, such as {@code round_robin}, {@code require} and the caller's
+ * {@code env} still apply, and a strict route excludes instances. Other routes do not apply. An ejection also applies
+ * to HTTP calls, and probes use the instance's main port. A channel can use an outdated address of a host name for 30
+ * s. In a test, end a channel with {@code shutdownNow()}, because grpc-java 1.86 keeps a removed address for 5 s.
+ *
  * @since 0.1
  */
 @Experimental

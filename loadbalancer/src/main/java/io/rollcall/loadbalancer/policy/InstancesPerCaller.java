@@ -14,6 +14,8 @@ import org.jspecify.annotations.Nullable;
  * <p>If each caller is registered with its name as the id, the callers are balanced over the instances until callers
  * times instances exceeds 4 million.
  *
+ * <p>An instance normally gets at most 5% above its fair share of the callers, and with zones about twice its share.
+ *
  * @since 0.1
  */
 public final class InstancesPerCaller {

@@ -10,6 +10,14 @@ import java.time.Duration;
  * The backend provider for {@code zookeeper://host:2181,host:2181}. The SDK loads this class through
  * {@link java.util.ServiceLoader}, so applications only configure the URL. This class is thread-safe.
  *
+ * <p>The servers must keep {@code zookeeper.multiRead.maxOps} at 500 or more, and
+ * {@code zookeeper.multiRead.maxResponseBytes} at 32 MiB or more. A node that becomes unreadable keeps its last data
+ * until a node of its service is created or deleted, regardless of {@code discoveryTtl}.
+ *
+ * <p>With {@code spring.cloud.config.discovery.enabled}, remove Spring Cloud Zookeeper's starter, which waits 10 s at
+ * startup even if it is disabled. Armeria's client ignores updates, so it misses an instance that goes from STARTING to
+ * UP.
+ *
  * @since 0.1
  */
 public final class ZookeeperRegistryProvider extends AbstractRegistryProvider {

@@ -14,6 +14,9 @@ import org.springframework.grpc.client.interceptor.DefaultDeadlineSetupClientInt
 /**
  * Makes Spring Boot's gRPC channels use Rollcall if their target starts with {@code rollcall:}. The service config from
  * the properties is kept, including its retries and any load balancing policy. Thread-safe.
+ *
+ * <p>In Spring Boot 4.2.0, {@code health.enabled} drops a service config that a customizer has set, but not one from
+ * the properties.
  */
 class BalancedChannels<B extends ManagedChannelBuilder<B>> implements GrpcChannelBuilderCustomizer<B> {
     private final Rollcall rollcall;

@@ -10,6 +10,7 @@ import org.springframework.boot.test.context.SpringBootTest;
 import org.springframework.cloud.contract.stubrunner.StubFinder;
 import org.springframework.cloud.contract.stubrunner.spring.AutoConfigureStubRunner;
 
+/** Spring Cloud Contract 4.3.4 fails if the project has its own dependency on WireMock 3. */
 @SpringBootTest
 @AutoConfigureMockRegistry
 @AutoConfigureStubRunner(ids = "com.example:user-service")

@@ -13,6 +13,8 @@ import reactor.netty.resources.ConnectionProvider;
  * Creates Gateway's HTTP client, and lets Reactor Netty remove its empty connection pools. By default, Reactor Netty
  * keeps a pool and one request for every address that it has ever called. Disposing of a pool when its instance leaves
  * would abort running HTTP/2 streams. This class is used only during startup.
+ *
+ * <p>With Reactor Netty 1.3.9, a request that arrives just as its pool is removed can fail.
  */
 class EvictingHttpClientFactory extends HttpClientFactory {
     private static final Duration CHECK_INTERVAL = Duration.ofSeconds(30);

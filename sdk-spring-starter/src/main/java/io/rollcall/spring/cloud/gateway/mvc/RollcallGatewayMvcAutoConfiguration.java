@@ -21,6 +21,9 @@ import org.springframework.web.servlet.HandlerExceptionResolver;
 /**
  * Makes Rollcall balance and retry the routes of Spring Cloud Gateway Server MVC that use {@code lb://} or the
  * {@code lb} filter. Each attempt is sent through the application's {@link ProxyExchange}.
+ *
+ * <p>A servlet filter that wraps the request's stream needs an order. If a gateway filter changes the target after
+ * {@code lb}, or routes WebSockets itself, the call gets no timeouts or retries from Rollcall.
  */
 @AutoConfiguration(after = {RollcallLoadBalancerAutoConfiguration.class, GatewayServerMvcAutoConfiguration.class})
 @ConditionalOnClass({ProxyExchange.class, FilterRegistrationBean.class})
