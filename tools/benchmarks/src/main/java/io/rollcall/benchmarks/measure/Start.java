@@ -125,6 +125,9 @@ final class Start implements Experiment {
                     "--spring.application.name=order-service",
                     "--server.address=127.0.0.1",
                     "--server.port=0",
+                    "--rollcall.instance.version=1.4.0",
+                    "--rollcall.instance.env=prod",
+                    "--rollcall.defaults.timeout=5s",
                     variant.option(registry.port(), users));
             return StartedApplication.run(folder, jar, options, "/orders/7");
         }
