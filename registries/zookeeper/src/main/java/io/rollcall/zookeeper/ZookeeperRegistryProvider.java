@@ -18,6 +18,10 @@ import java.time.Duration;
  * startup even if it is disabled. Armeria's client ignores updates, so it misses an instance that goes from STARTING to
  * UP.
  *
+ * <p>Rollcall discovers Dubbo 3's instances, but refuses to register under a Dubbo application's name, because Dubbo's
+ * callers cannot read foreign entries. If names collide, give all Rollcall applications another {@code prefix}, and add
+ * the old one with {@code alsoDiscoverFrom}.
+ *
  * @since 0.1
  */
 public final class ZookeeperRegistryProvider extends AbstractRegistryProvider {

@@ -68,12 +68,12 @@ class InheritedPolicyTest {
             return "the default applies";
         }
         if (!result.contains("own")) {
-            return "no preference applies";
+            return "the default is dropped";
         }
         if (result.startsWith(defaultValue.replace("]", ""))) {
             return "both apply";
         }
-        return result.contains("default") ? "the service wins for each key" : "the service wins";
+        return result.contains("default") ? "the service wins for each metadata key" : "the service wins";
     }
 
     private ServicePolicy parse(String text) {

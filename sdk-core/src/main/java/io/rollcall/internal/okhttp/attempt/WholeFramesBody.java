@@ -25,6 +25,9 @@ import org.jspecify.annotations.Nullable;
  * Keeps an interrupted upload from garbling its HTTP/2 connection, which other calls share. Okio stops a write as soon
  * as its thread is interrupted, even within a frame. Large pieces of the body are therefore sent by another thread.
  *
+ * <p>As with plain OkHttp, an interrupt during a form, multipart or one-shot upload of {@code httpClient()} can still
+ * break the connection's other calls, which {@code Call.cancel()} does not.
+ *
  * <p><em>Concurrency:</em> the caller's thread still produces the body, because that may need its thread-locals. It
  * waits while a piece is sent, and sends nothing more after an interrupt.
  */

@@ -10,7 +10,11 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Provides the {@code static:} and {@code file:} backends for manually maintained lists. This class is thread-safe. */
+/**
+ * Provides the {@code static:} and {@code file:} backends for manually maintained lists. This class is thread-safe.
+ *
+ * <p>A YAML file can have anchors, the merge key and standard tags such as {@code !!int}, and up to 1,000,000 values.
+ */
 public final class ListRegistryProvider implements RegistryBackendProvider {
     private static final Pattern PARAMETER = Pattern.compile("(?<=[?&])([^=&,;]+)=([^&,;]*)");
 
