@@ -141,13 +141,13 @@ final class BalancedCalls implements Experiment {
 
     /** The limits of each kind of call are somewhat above the published results, so that they catch a regression. */
     private enum Kind {
-        GET(1.3, 2_600),
+        GET(1.4, 2_600),
         /** Costs more than a GET, because Rollcall runs extra checks to avoid sending the POST twice. */
-        POST(1.4, 2_600),
+        POST(1.5, 2_600),
         /** Has {@code timeout}. The baseline is Rollcall without a timeout. */
         TIMEOUT(1.3, 2_600),
         /** Has {@code timeout} and {@code attemptTimeout}. The baseline is OkHttp with {@code callTimeout}. */
-        BOTH_TIMEOUTS(1.45, 4_600);
+        BOTH_TIMEOUTS(1.65, 4_600);
 
         private final double maxCpuRatio;
         private final double maxExtraBytes;

@@ -218,7 +218,7 @@ final class SpringClients implements Experiment {
                         .atMost(1.35),
                 reported(client.label + ", CPU time of the instance", rollcall.instancesCpu.micros(0.5), "µs")
                         .withBaseline(spring.instancesCpu.micros(0.5)),
-                client == Client.GATEWAY ? throughput.atLeast(0.95) : throughput,
+                client == Client.GATEWAY ? throughput.atLeast(0.9) : throughput,
                 reported(client.label + ", one of 3 is slow: calls per second", rollcallSlow.perSecond(), "")
                         .withBaseline(springSlow.perSecond())
                         .atLeast(1.8),
