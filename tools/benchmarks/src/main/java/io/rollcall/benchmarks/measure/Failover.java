@@ -48,7 +48,7 @@ final class Failover implements Experiment {
     public List<MeasuredValue> run(Consumer<String> progress) throws IOException, InterruptedException {
         if (!hasNamespaces()) {
             progress.accept("failover: skipped. It needs Linux with user namespaces, iproute2 and nftables.");
-            return List.of();
+            return List.of(MeasuredValue.atLeast(1, "calls measured", 0, ""));
         }
         progress.accept("failover: waiting up to " + FailoverCaller.MAX_WAIT.toSeconds() + " s for each call");
         Process process = startInNamespace(ServerProcess.javaCommand(FailoverCaller.class, (Object[]) Client.values()));

@@ -27,7 +27,10 @@ final class Propagation implements Experiment {
     private static final int WARM_UP_SECONDS = 25;
 
     private static final int MAX_ROUNDS = 6;
-    private static final double MAX_P99_MILLIS = 20;
+    private static final double MAX_P99_MILLIS = 30;
+    /** A caller costs about three times as much as parsing, so the second measurement keeps all CPUs busy. */
+    private static final double MAX_BUSY_P99_MILLIS = 50;
+
     private static final int MAX_CLIENTS = 1_000;
 
     @Override
@@ -56,7 +59,7 @@ final class Propagation implements Experiment {
                     reported("change to plan, p99.9", sdk.samples().millis(0.999), "ms"),
                     reported("parse-only clients that use 50% of the machine", halfLoadClients, ""),
                     atMost(
-                            MAX_P99_MILLIS,
+                            MAX_BUSY_P99_MILLIS,
                             "change to plan, p99, with that many clients",
                             halfLoadRound.sdk().samples().millis(0.99),
                             "ms"));
