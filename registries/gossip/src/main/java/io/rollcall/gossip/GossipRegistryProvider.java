@@ -9,6 +9,9 @@ import java.net.URI;
  * The backend provider for {@code gossip://host:7946}. The SDK loads this class through
  * {@link java.util.ServiceLoader}, so applications only configure the URL. This class is thread-safe.
  *
+ * <p>If Consul would misread an instance's metadata, such as {@code build=1.4.2}, the tags are written as {@code _id}
+ * and {@code _build}.
+ *
  * @since 0.1
  */
 public final class GossipRegistryProvider extends AbstractRegistryProvider {

@@ -24,6 +24,9 @@ import java.net.URI;
  * <p>Nacos does not report restarts. Rollcall assumes one, and retains the instances, only if they are missing after a
  * failed request.
  *
+ * <p>The parameter {@code ttl} replaces the metadata {@code preserved.heart.beat.*} and
+ * {@code preserved.ip.delete.timeout}.
+ *
  * @since 0.1
  */
 public final class NacosRegistryProvider extends AbstractRegistryProvider {
