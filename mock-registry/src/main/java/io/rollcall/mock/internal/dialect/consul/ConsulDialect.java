@@ -39,14 +39,7 @@ import tools.jackson.core.JsonGenerator;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/**
- * Emulates the HTTP API of a Consul agent in a single-node datacenter. Thread-safe.
- *
- * <p>Unlike in Consul, ports must be between 1 and 65535, addresses must be valid host names or IP addresses, and
- * service names must follow Rollcall's rules. A missing address defaults to the node's. The parameter {@code node-meta}
- * is ignored, and a check's output is truncated to 200 characters. An unknown check gets 404, as in newer versions,
- * whereas Consul 1.8 responds with 500.
- */
+/** Emulates the HTTP API of a Consul agent in a single-node datacenter. Thread-safe. */
 public final class ConsulDialect implements Dialect {
     /** The name of the wildcard path parameter. The parameter holds an ID, which may contain slashes. */
     private static final String ID_PARAMETER = "*";

@@ -32,10 +32,6 @@ import tools.jackson.databind.JsonNode;
 
 /**
  * Emulates Eureka's REST API under both {@code /eureka/} (Spring Cloud) and {@code /eureka/v2/} (Netflix). Thread-safe.
- *
- * <p>Unlike in Eureka, ports must be between 1 and 65535, and hosts must be valid host names or IP addresses. An empty
- * string counts as a missing value, and an unknown status gets 400 instead of 500. {@code lastRenewalTimestamp} is the
- * time of registration. XML responses omit metadata whose key is not a valid element name.
  */
 public final class EurekaDialect implements Dialect {
     private static final String ROOT = "/eureka";

@@ -32,10 +32,6 @@ import tools.jackson.databind.node.ObjectNode;
  * Emulates the Nacos naming API over HTTP, for Nacos 1.x clients and plain HTTP clients. Nacos 2.0 and later clients
  * use gRPC, which is not supported. Thread-safe.
  *
- * <p>Unlike in Nacos, ports must be between 1 and 65535, addresses must be valid host names or IP addresses, and
- * service names must follow Rollcall's rules. A metadata key without a value gets an empty string, and malformed
- * metadata gets 400 instead of 500.
- *
  * @param store the registered instances
  * @param clock the registry's clock
  */
