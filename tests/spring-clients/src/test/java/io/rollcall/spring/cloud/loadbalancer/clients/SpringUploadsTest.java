@@ -286,7 +286,7 @@ class SpringUploadsTest {
     @Test
     void documentsTestedUpload() throws IOException {
         Path root = Path.of("").toAbsolutePath();
-        while (!Files.exists(root.resolve("docs"))) {
+        while (!Files.exists(root.resolve("README.md"))) {
             root = root.getParent();
         }
         String source = Files.readString(root.resolve(
