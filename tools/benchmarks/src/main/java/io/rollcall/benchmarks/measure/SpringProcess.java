@@ -3,6 +3,9 @@ package io.rollcall.benchmarks.measure;
 import io.rollcall.benchmarks.machine.Checkout;
 import io.rollcall.benchmarks.machine.Delay;
 import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -26,15 +29,6 @@ record SpringProcess(Process process, Path log) implements AutoCloseable {
     /** Matches Spring Boot's startup log message. */
     private static final Pattern STARTED_LINE = Pattern.compile("Started \\S+ in ([0-9.]+) seconds");
 
-    static SpringProcess start(List<String> command, Path log) throws IOException {
-        Process process = new ProcessBuilder(command)
-                .redirectErrorStream(true)
-                .redirectOutput(log.toFile())
-                .start();
-        Runtime.getRuntime().addShutdownHook(new Thread(process::destroyForcibly));
-        return new SpringProcess(process, log);
-    }
-
     /** Starts a jar from this checkout, and writes its log to {@code folder}. */
     static SpringProcess start(Path folder, String jar, List<String> options) throws IOException {
         return start(folder, List.of(), jar, options);
@@ -48,7 +42,13 @@ record SpringProcess(Process process, Path log) implements AutoCloseable {
         command.addAll(jvmOptions);
         command.addAll(List.of("-jar", Checkout.folder().resolve(jar).toString()));
         command.addAll(options);
-        return start(command, Files.createTempFile(folder, "log", ""));
+        Path log = Files.createTempFile(folder, "log", "");
+        Process process = new ProcessBuilder(command)
+                .redirectErrorStream(true)
+                .redirectOutput(log.toFile())
+                .start();
+        Runtime.getRuntime().addShutdownHook(new Thread(process::destroyForcibly));
+        return new SpringProcess(process, log);
     }
 
     /** Waits for the application to start, and returns the startup time in seconds that Spring Boot logs. */
@@ -59,6 +59,16 @@ record SpringProcess(Process process, Path log) implements AutoCloseable {
     /** Waits until the server is listening, and returns its port. */
     int awaitPort() throws IOException, InterruptedException {
         return Integer.parseInt(awaitLine(PORT_LINE));
+    }
+
+    /** Sends a GET to one of the application's ports, and returns the body. A failure includes the log. */
+    String get(int port, String path) throws IOException {
+        URI url = URI.create("http://" + Services.HOST + ":" + port + path);
+        try (InputStream body = url.toURL().openStream()) {
+            return new String(body.readAllBytes(), StandardCharsets.UTF_8);
+        } catch (IOException e) {
+            throw new IOException("A call failed. The application printed:\n" + Files.readString(log), e);
+        }
     }
 
     /** Returns the CPU time that the process has used so far. */

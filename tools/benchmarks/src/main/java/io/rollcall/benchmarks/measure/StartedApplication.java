@@ -2,8 +2,6 @@ package io.rollcall.benchmarks.measure;
 
 import io.rollcall.time.TimeSource;
 import java.io.IOException;
-import java.io.InputStream;
-import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,7 +29,7 @@ record StartedApplication(double mainNanos, double cpuNanos, double classes, dou
         long startNanos = time.nanoTime();
         try (SpringProcess application = SpringProcess.start(folder, jar.toString(), options)) {
             application.awaitStart();
-            get(application, path);
+            application.get(application.awaitPort(), path);
             long elapsedNanos = time.nanoTime() - startNanos;
             long pid = application.process().pid();
             runCommand("kill", "-STOP", Long.toString(pid)); // The counters must not change while they are read.
@@ -40,15 +38,6 @@ record StartedApplication(double mainNanos, double cpuNanos, double classes, dou
                     application.cpuTime().toNanos(),
                     countLoadedClasses(pid),
                     elapsedNanos);
-        }
-    }
-
-    private static void get(SpringProcess application, String path) throws IOException, InterruptedException {
-        URI url = URI.create("http://127.0.0.1:" + application.awaitPort() + path);
-        try (InputStream body = url.toURL().openStream()) {
-            body.readAllBytes();
-        } catch (IOException e) {
-            throw new IOException("A call failed. The application printed:\n" + Files.readString(application.log()), e);
         }
     }
 
