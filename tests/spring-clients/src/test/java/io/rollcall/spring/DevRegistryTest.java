@@ -11,6 +11,7 @@ import io.rollcall.event.InstrumentationListener;
 import io.rollcall.event.RegistryCallEvent;
 import io.rollcall.mock.MockRegistry;
 import io.rollcall.mock.request.RequestPattern;
+import io.rollcall.model.ServiceInstance;
 import io.rollcall.spring.autoconfigure.RollcallAutoConfiguration;
 import io.rollcall.spring.autoconfigure.RollcallRegistrationAutoConfiguration;
 import io.rollcall.spring.internal.diagnostics.InvalidSettingFailureAnalyzer;
@@ -19,6 +20,7 @@ import io.rollcall.testing.process.ServerProcess;
 import java.net.ConnectException;
 import java.net.Socket;
 import java.net.URI;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
@@ -220,7 +222,18 @@ class DevRegistryTest {
 
     private static void assertUsesStartedRegistry(ApplicationContext context, CapturedOutput output) {
         assertThat(output).contains(STARTED).contains(registryUrl(context) + "/");
-        assertThat(services(context)).isEmpty();
+        try (Rollcall other = Rollcall.builder()
+                .registry(registryUrl(context).toString())
+                .drainDelay(Duration.ZERO)
+                .build()) {
+            ServiceInstance instance = ServiceInstance.named("user-service")
+                    .host("127.0.0.1")
+                    .port(8080)
+                    .build();
+            other.register(instance).awaitUp(AWAIT_TIMEOUT);
+
+            assertThat(services(context)).containsExactly("user-service");
+        }
     }
 
     private static void assertStartsNoRegistry(ApplicationContextRunner runner, CapturedOutput output) {
