@@ -1,20 +1,19 @@
 package io.rollcall.docs;
 
 import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.rollcall.Rollcall;
 import io.rollcall.cli.Main;
 import io.rollcall.model.ServiceInstance;
+import io.rollcall.testing.process.ChildProcess;
 import io.rollcall.testing.process.ConsulAgent;
 import io.rollcall.testing.process.EurekaProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AutoClose;
@@ -39,7 +38,7 @@ class ChangingRegistryPageTest {
     private final String eurekaUrl = "eureka://" + eureka.uri().getAuthority();
 
     @Test
-    void checksPassOnlyWhenTheirRoundIsComplete() throws IOException, InterruptedException {
+    void checksPassOnlyWhenTheirRoundIsComplete() throws IOException {
         String[] compare = findArguments("compare");
         String[] services = findArguments("services");
         String emptyList = find("grep -F '(.*)'");
@@ -75,7 +74,7 @@ class ChangingRegistryPageTest {
                 .untilAsserted(() -> assertThat(outputOf(arguments)).contains(parts));
     }
 
-    private static String outputOf(String[] arguments) throws IOException, InterruptedException {
+    private static String outputOf(String[] arguments) {
         Result result = run(arguments);
         assertThat(result.status()).as(result.output()).isZero();
         return result.output();
@@ -83,14 +82,10 @@ class ChangingRegistryPageTest {
 
     private record Result(int status, String output) {}
 
-    private static Result run(String[] arguments) throws IOException, InterruptedException {
-        String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-        ProcessBuilder builder = new ProcessBuilder(java, "-XX:TieredStopAtLevel=1", Main.class.getName());
-        builder.command().addAll(List.of(arguments));
-        builder.environment().put("CLASSPATH", System.getProperty("java.class.path"));
-        Process process = builder.redirectErrorStream(true).start();
-        String output = new String(process.getInputStream().readAllBytes(), UTF_8);
-        return new Result(process.waitFor(), output);
+    private static Result run(String[] arguments) {
+        try (ChildProcess command = ChildProcess.start(Main.class, arguments)) {
+            return new Result(command.awaitExit(), String.join("\n", command.lines()));
+        }
     }
 
     /** Returns the arguments of a command on the page, with the addresses of the test's servers. */
