@@ -31,7 +31,7 @@ class AffectedStepsTest {
     private static final String MAPPING = ".ci/affected-steps";
     private static final Pattern PAGE = Pattern.compile("(?<=\"\\.\\./\\.\\./)docs/[^\"]+");
     /** No slow suite tests these modules. {@code .ci/run} has all their tests. */
-    private static final List<String> MODULES_WITHOUT_STEP = List.of("loadbalancer/wasm", "mock-registry/junit");
+    private static final List<String> MODULES_WITHOUT_STEP = List.of("mock-registry/junit");
 
     @TempDir
     private Path repository;

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
  * Karpelevich (1996) derived the mean time in closed form. If the simulator does not match the closed form, none of its
  * results is valid.
  */
-@Tag("extended")
+@Tag("slow")
 class SupermarketTest {
     private static final int SERVERS = 500;
     private static final double LOAD = 0.9;

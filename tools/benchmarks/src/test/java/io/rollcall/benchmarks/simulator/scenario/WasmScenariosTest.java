@@ -7,10 +7,12 @@ import io.rollcall.loadbalancer.strategy.Strategies;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Checks that power of two choices gives the same results in WebAssembly as in Java. */
+@Tag("slow")
 class WasmScenariosTest {
     private static final String WASM = "wasm:../../loadbalancer/wasm/samples/p2c.wasm";
     /** Scenarios with unequal weights. In K11 and T12, the weight of a new instance increases gradually. */
