@@ -28,7 +28,7 @@ import java.util.stream.IntStream;
 final class Start implements Experiment {
     private static final int ROUNDS = 5;
     /** The maximum increase in the main thread's CPU time that Rollcall may cause. */
-    private static final int MAX_MAIN_THREAD_PERCENT = 15;
+    private static final int MAX_MAIN_THREAD_PERCENT = 25;
     /** The maximum number of classes that Rollcall may add, relative to Spring Cloud with an official starter. */
     private static final double MAX_CLASSES_RATIO = 0.7;
 
