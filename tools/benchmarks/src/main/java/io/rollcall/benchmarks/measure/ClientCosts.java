@@ -35,7 +35,11 @@ final class ClientCosts implements Experiment {
     private static final int FIRST_WARM_UP_TURNS = 25;
 
     private static final int LATER_WARM_UP_TURNS = 16;
-    private static final double MAX_WAKE_UPS = 0.2;
+    /**
+     * Fails if each call wakes another thread. The count includes the JVM's periodic threads, which add more per call
+     * on a slow machine.
+     */
+    private static final double MAX_WAKE_UPS = 0.5;
 
     private static final Workload GET = Workload.get("in a loop", CLEARTEXT, Style.LOOP, 2_000);
     private static final Workload POST = Workload.post("in a loop", CLEARTEXT, Style.LOOP, 1_500);

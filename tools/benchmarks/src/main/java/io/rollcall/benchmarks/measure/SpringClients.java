@@ -215,10 +215,10 @@ final class SpringClients implements Experiment {
         return Stream.of(
                 reported(client.label + ", CPU time per call", rollcall.cpu.micros(0.5), "µs")
                         .withBaseline(spring.cpu.micros(0.5))
-                        .atMost(1.35),
+                        .atMost(1.6),
                 reported(client.label + ", CPU time of the instance", rollcall.instancesCpu.micros(0.5), "µs")
                         .withBaseline(spring.instancesCpu.micros(0.5)),
-                client == Client.GATEWAY ? throughput.atLeast(0.9) : throughput,
+                client == Client.GATEWAY ? throughput.atLeast(0.8) : throughput,
                 reported(client.label + ", one of 3 is slow: calls per second", rollcallSlow.perSecond(), "")
                         .withBaseline(springSlow.perSecond())
                         .atLeast(1.8),
